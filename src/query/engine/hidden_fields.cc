@@ -206,21 +206,14 @@ std::string part_in_one_field(std::string_view literal) {
 }
 
 // Keeps the rows in which a field's value is not hidden.
-class ShownMatcher final : public SearchMatcher {
- public:
-  ShownMatcher(std::shared_ptr<const HiddenFields> hidden, std::string field)
-      : hidden_(std::move(hidden)), field_(std::move(field)) {}
-
-  void filter(const event::EventBatch& batch, RowMask& mask) const override {
-    const VisibleRows part{mask, hidden_.get()};
-    if (const event::ColumnPtr* const column = batch.find(field_))
-      mask = rows_showing(batch, {field_, *column}, {&part, 1});
-  }
-
- private:
-  const std::shared_ptr<const HiddenFields> hidden_;
-  const std::string field_;
-};
+SearchMatcherPtr shown_matcher(const std::shared_ptr<const HiddenFields>& hidden,
+                               const std::string& field) {
+  return matcher_of([hidden, field](const event::EventBatch& batch, RowMask& mask) {
+    const VisibleRows part{mask, hidden.get()};
+    if (const event::ColumnPtr* const column = batch.find(field))
+      mask = rows_showing(batch, {field, *column}, {&part, 1});
+  });
+}
 
 std::optional<RowCondition> word_in_visible_fields(
     std::span<const std::string> literals, const std::shared_ptr<const HiddenFields>& hidden) {
@@ -237,8 +230,7 @@ std::optional<RowCondition> word_in_visible_fields(
     const HiddenFields::Effect effect = hidden->effect_on(field);
     if (!belongs_in_raw(field) || effect == HiddenFields::Effect::kAll) return std::nullopt;
     if (effect == HiddenFields::Effect::kNone) return RowCondition();
-    RowCondition shown{.test = std::make_shared<ShownMatcher>(hidden, field),
-                       .fields = hidden->first_names(field)};
+    RowCondition shown{.test = shown_matcher(hidden, field), .fields = hidden->first_names(field)};
     shown.fields.push_back(field);
     return shown;
   };

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "query/engine/plan/command_descriptor.h"
+#include "query/engine/rows/from_function.h"
 #include "query/spl2/printer.h"
 #include "query/spl2/printing/name_printer.h"
 #include "query/spl2/syntax/option_parser.h"
@@ -19,21 +20,6 @@ std::string view_command_word(const ViewCommand& command) {
   if (command.verb == ViewCommand::Verb::kMaterialize) return "materialize";
   return command.verb == ViewCommand::Verb::kViews ? "views" : "dropview";
 }
-
-// The error waits for the first read, so that `explain` and editors accept the query.
-class ViewAnswer final : public Operator {
- public:
-  explicit ViewAnswer(Result<event::EventBatch> rows) : rows_(std::move(rows)) {}
-
-  Result<std::optional<event::EventBatch>> next() override {
-    if (!rows_) return rows_.error();
-    if (rows_->rows() == 0) return std::optional<event::EventBatch>();
-    return std::optional(std::exchange(*rows_, {}));
-  }
-
- private:
-  Result<event::EventBatch> rows_;
-};
 
 class ViewDescriptor final : public CommandDescriptor {
  public:
@@ -57,7 +43,12 @@ class ViewDescriptor final : public CommandDescriptor {
   }
   Result<OperatorPtr> build_operator(OperatorPtr /*input*/, const CompileContext& /*context*/,
                                      Execution& /*execution*/) const override {
-    return OperatorPtr(std::make_unique<ViewAnswer>(answer_));
+    // The error waits for the first read, so that `explain` and editors accept the query.
+    return make_operator([rows = answer_]() mutable -> NextBatch {
+      if (!rows) return rows.error();
+      if (rows->rows() == 0) return std::nullopt;
+      return std::exchange(*rows, {});
+    });
   }
 
  private:

@@ -40,9 +40,8 @@ class SequenceOperator final : public Operator {
 }  // namespace
 
 OperatorPtr make_append(OperatorPtr input, OpenPipeline sub, Execution& execution) {
-  std::vector<OpenPipeline> others;
-  others.push_back(std::move(sub));
-  return std::make_unique<SequenceOperator>(std::move(input), std::move(others), execution);
+  return std::make_unique<SequenceOperator>(std::move(input), std::vector{std::move(sub)},
+                                            execution);
 }
 
 OperatorPtr make_multisearch(std::vector<OpenPipeline> subs, Execution& execution) {

@@ -6,6 +6,7 @@
 #include "query/engine/rows/external_sort.h"
 #include "query/engine/rows/ordinal.h"
 #include "query/engine/rows/partition_files.h"
+#include "query/engine/rows/row_spool.h"
 #include "query/execution/budget_error.h"
 #include "query/expression/nodes/field.h"
 #include "query/groups/keys/key_table.h"
@@ -35,10 +36,8 @@ class DedupPass {
 
   // The rows to keep. Puts rows off only when it returns with put_off().
   Result<std::vector<std::uint32_t>> consume(const event::EventBatch& batch) {
-    std::vector<event::ColumnPtr> columns;
-    for (const std::string& field : command_.fields) columns.push_back(resolve_field(batch, field));
     std::vector<std::uint32_t> kept;
-    keys_.encode(columns, batch.rows());
+    keys_.encode(resolve_fields(batch, command_.fields), batch.rows());
     std::vector<std::uint32_t> undecided;
     std::array<std::uint32_t, kKeysAtOnce> known;
     std::array<KeyTable::Key, kKeysAtOnce> keys;
@@ -133,8 +132,7 @@ class DedupOperator final : public Operator {
   // Rows that can be given at once; none after rows were put off.
   Result<event::EventBatch> keep_now(event::EventBatch batch) {
     sequence_ = batch.sequence() + 1;
-    set_ordinals(batch, kOrdinalField, rows_);
-    rows_ += static_cast<std::int64_t>(batch.rows());
+    number_rows(batch, kOrdinalField, rows_);
     const std::vector<std::uint32_t> rows = TRY(pass_->consume(batch));
     event::EventBatch kept = rows.size() == batch.rows() ? std::move(batch) : batch.take(rows);
     if (!pass_->put_off()) {

@@ -9,6 +9,7 @@
 #include "query/engine/operators/eventstats_on_disk.h"
 #include "query/engine/operators/eventstats_rows.h"
 #include "query/engine/operators/operators.h"
+#include "query/engine/rows/from_function.h"
 #include "query/engine/rows/lists.h"
 #include "query/engine/rows/ordered_results.h"
 #include "query/execution/cpu_turns.h"
@@ -234,29 +235,6 @@ class Eventstats final : public Transform, public Source {
   std::uint64_t given_ GUARDED_BY(mutex_) = 0;
 };
 
-// Both steps in the caller's thread.
-class EventstatsOperator final : public Operator {
- public:
-  EventstatsOperator(OperatorPtr input, EventstatsSteps steps, Execution& execution)
-      : input_(std::move(input)), steps_(std::move(steps)), execution_(execution) {}
-
-  Result<std::optional<EventBatch>> next() override {
-    while (input_ != nullptr) {
-      TRY(execution_.cancellation.check());
-      if (std::optional<EventBatch> batch = TRY(input_->next()))
-        TRY(steps_.keep->apply(*std::move(batch)));
-      else
-        input_.reset();
-    }
-    return steps_.rows->next();
-  }
-
- private:
-  OperatorPtr input_;  // Null once it was read.
-  const EventstatsSteps steps_;
-  Execution& execution_;
-};
-
 }  // namespace
 
 Result<EventstatsSteps> make_eventstats_steps(const spl2::EventstatsCommand& command,
@@ -267,11 +245,20 @@ Result<EventstatsSteps> make_eventstats_steps(const spl2::EventstatsCommand& com
   return EventstatsSteps{both, both};
 }
 
+// Both steps in the caller's thread.
 Result<OperatorPtr> make_eventstats(OperatorPtr input, const spl2::EventstatsCommand& command,
                                     const CompileContext& context, Execution& execution) {
-  EventstatsSteps steps = TRY(make_eventstats_steps(command, context, execution));
-  return OperatorPtr(
-      std::make_unique<EventstatsOperator>(std::move(input), std::move(steps), execution));
+  const EventstatsSteps steps = TRY(make_eventstats_steps(command, context, execution));
+  return make_operator([input = std::move(input), steps, &execution]() mutable -> NextBatch {
+    while (input != nullptr) {
+      TRY(execution.cancellation.check());
+      if (std::optional<EventBatch> batch = TRY(input->next()))
+        TRY(steps.keep->apply(*std::move(batch)));
+      else
+        input.reset();
+    }
+    return steps.rows->next();
+  });
 }
 
 }  // namespace lynxdb::query

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "data/event/time/civil.h"
+#include "query/engine/rows/from_function.h"
 #include "query/execution/budget_error.h"
 #include "query/expression/nodes/field.h"
 
@@ -77,29 +78,6 @@ Error subsearch_too_large(const std::string& limit) {
           "reduce its rows with dedup or stats, or use join or lookup"};
 }
 
-class FormatOperator final : public Operator {
- public:
-  FormatOperator(OperatorPtr input, spl2::FormatCommand command, Execution& execution)
-      : input_(std::move(input)), command_(std::move(command)), execution_(execution) {}
-
-  Result<std::optional<event::EventBatch>> next() override {
-    const OperatorPtr input = std::move(input_);
-    if (input == nullptr) return std::optional<event::EventBatch>();
-    const spl2::SubsearchRows rows = TRY(read_subsearch_rows(*input, command_, execution_));
-    event::ColumnBuilder text;
-    text.append(event::Value::string(spl2::formatted_text(rows, command_)));
-    event::EventBatch batch(1);
-    batch.set("search", text.finish(), true);
-    batch.set_ordered(true);
-    return std::optional(std::move(batch));
-  }
-
- private:
-  OperatorPtr input_;  // Null once it was read.
-  spl2::FormatCommand command_;
-  Execution& execution_;
-};
-
 }  // namespace
 
 Result<spl2::SubsearchRows> read_subsearch_rows(Operator& input, const spl2::FormatCommand& command,
@@ -128,7 +106,17 @@ Result<spl2::SubsearchRows> read_subsearch_rows(Operator& input, const spl2::For
 
 OperatorPtr make_format(OperatorPtr input, const spl2::FormatCommand& command,
                         Execution& execution) {
-  return std::make_unique<FormatOperator>(std::move(input), command, execution);
+  return make_operator([unread = std::move(input), command, &execution]() mutable -> NextBatch {
+    const OperatorPtr rest = std::move(unread);
+    if (rest == nullptr) return std::nullopt;
+    const spl2::SubsearchRows rows = TRY(read_subsearch_rows(*rest, command, execution));
+    event::ColumnBuilder text;
+    text.append(event::Value::string(spl2::formatted_text(rows, command)));
+    event::EventBatch batch(1);
+    batch.set("search", text.finish(), true);
+    batch.set_ordered(true);
+    return std::optional(std::move(batch));
+  });
 }
 
 }  // namespace lynxdb::query

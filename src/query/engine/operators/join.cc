@@ -8,6 +8,7 @@
 #include "query/engine/operators/operators.h"
 #include "query/engine/rows/batch_spool.h"
 #include "query/engine/rows/external_sort.h"
+#include "query/engine/rows/from_function.h"
 #include "query/engine/rows/ordinal.h"
 #include "query/engine/rows/partition_files.h"
 #include "query/engine/rows/row_spool.h"
@@ -23,18 +24,10 @@ constexpr std::size_t kSortShare = 4;
 // Left row number of right rows without a partner: they come last.
 constexpr std::int64_t kAfterAllLeftRows = std::numeric_limits<std::int64_t>::max();
 
-// Gives the batches of a spill file, or nothing when there is none.
-class FileOperator final : public Operator {
- public:
-  explicit FileOperator(std::unique_ptr<SpillFile> file) : file_(std::move(file)) {}
-  Result<std::optional<event::EventBatch>> next() override {
-    if (file_ == nullptr) return std::optional<event::EventBatch>();
-    return file_->next();
-  }
-
- private:
-  std::unique_ptr<SpillFile> file_;
-};
+// Nothing when there is no file.
+NextBatch next_in_file(SpillFile* file) {
+  return file == nullptr ? NextBatch(std::nullopt) : file->next();
+}
 
 // The right side is read first. If it fits in memory, left rows stream through. Otherwise both
 // sides are spread over files by key, each pair of files is joined by itself, and the results are
@@ -68,17 +61,11 @@ class JoinOperator final : public Operator {
   Result<> prepare() {
     const OperatorPtr right = std::move(right_);
     auto build = std::make_unique<JoinBuild>(execution_);
-    std::int64_t rows = 0;
     RowKeys keys;
-    while (std::optional<event::EventBatch> batch = TRY(right->next())) {
-      TRY(execution_.cancellation.check());
-      right_names_.see(*batch);
-      right_ordered_ = right_ordered_ || batch->ordered();
-      set_ordinals(*batch, kSecondOrdinalField, rows);
-      rows += static_cast<std::int64_t>(batch->rows());
+    while (std::optional<event::EventBatch> batch = TRY(next_right(*right))) {
       keys.encode(resolve_fields(*batch, command_.fields), batch->rows());
       if (!build->add(*batch, keys))
-        return join_on_disk(std::move(build), *std::move(batch), *right, rows);
+        return join_on_disk(std::move(build), *std::move(batch), *right);
     }
     build->finish();
     if (command_.hints_at_matches && build->repeats_keys())
@@ -89,6 +76,16 @@ class JoinOperator final : public Operator {
     probe_ = std::make_unique<JoinProbe>(*build_, command_);
     if (ahead_ != nullptr) ahead_->start(build_, command_);
     return {};
+  }
+
+  NextBatch next_right(Operator& right) {
+    std::optional<event::EventBatch> batch = TRY(right.next());
+    if (!batch) return batch;
+    TRY(execution_.cancellation.check());
+    right_names_.see(*batch);
+    right_ordered_ = right_ordered_ || batch->ordered();
+    number_rows(*batch, kSecondOrdinalField, right_count_);
+    return batch;
   }
 
   Result<std::optional<event::EventBatch>> next_streamed() {
@@ -117,28 +114,21 @@ class JoinOperator final : public Operator {
   // --------------------------------------------------------------------------------------
 
   Result<> join_on_disk(std::unique_ptr<JoinBuild> build, event::EventBatch refused,
-                        Operator& right, std::int64_t right_rows) {
+                        Operator& right) {
     PartitionFiles right_files(execution_, std::string(kJoinCommand), 0);
     std::vector<event::EventBatch> kept = build->take_batches();
     build.reset();
     kept.push_back(std::move(refused));
     TRY(move_right(std::move(kept), right_files));
-    while (std::optional<event::EventBatch> batch = TRY(right.next())) {
-      TRY(execution_.cancellation.check());
-      right_names_.see(*batch);
-      right_ordered_ = right_ordered_ || batch->ordered();
-      set_ordinals(*batch, kSecondOrdinalField, right_rows);
-      right_rows += static_cast<std::int64_t>(batch->rows());
+    while (std::optional<event::EventBatch> batch = TRY(next_right(right)))
       TRY(put_right(*batch, right_files));
-    }
     PartitionFiles left_files(execution_, std::string(kJoinCommand), 0);
     std::int64_t left_rows = 0;
     while (std::optional<event::EventBatch> batch = TRY(left_->next())) {
       TRY(execution_.cancellation.check());
       left_names_.see(*batch);
       left_ordered_ = left_ordered_.value_or(false) || batch->ordered();
-      set_ordinals(*batch, kOrdinalField, left_rows);
-      left_rows += static_cast<std::int64_t>(batch->rows());
+      number_rows(*batch, kOrdinalField, left_rows);
       TRY(put_left(*batch, left_files));
     }
     left_.reset();
@@ -197,8 +187,7 @@ class JoinOperator final : public Operator {
                       unsigned depth) {
     auto build = std::make_unique<JoinBuild>(execution_);
     RowKeys keys;
-    FileOperator right_rows(std::move(right));
-    while (std::optional<event::EventBatch> batch = TRY(right_rows.next())) {
+    while (std::optional<event::EventBatch> batch = TRY(next_in_file(right.get()))) {
       TRY(execution_.cancellation.check());
       keys.encode(resolve_fields(*batch, command_.fields), batch->rows());
       if (build->add(*batch, keys)) continue;
@@ -208,30 +197,28 @@ class JoinOperator final : public Operator {
       build.reset();
       kept.push_back(*std::move(batch));
       if (one_key || depth >= PartitionFiles::kDepthMax)
-        return join_in_parts(std::move(kept), right_rows, std::move(left));
-      return split_files(std::move(kept), right_rows, std::move(left), depth);
+        return join_in_parts(std::move(kept), *right, std::move(left));
+      return split_files(std::move(kept), *right, std::move(left), depth);
     }
     build->finish();
-    FileOperator left_rows(std::move(left));
-    return join_in_memory(left_rows, *build);
+    return join_part(left.get(), *build, nullptr);
   }
 
-  Result<> split_files(std::vector<event::EventBatch> kept, Operator& right,
+  Result<> split_files(std::vector<event::EventBatch> kept, SpillFile& right,
                        std::unique_ptr<SpillFile> left, unsigned depth) {
     PartitionFiles right_files(execution_, std::string(kJoinCommand), depth);
     TRY(move_right(std::move(kept), right_files));
     while (std::optional<event::EventBatch> batch = TRY(right.next()))
       TRY(put_right(*batch, right_files));
     PartitionFiles left_files(execution_, std::string(kJoinCommand), depth);
-    FileOperator left_rows(std::move(left));
-    while (std::optional<event::EventBatch> batch = TRY(left_rows.next()))
+    while (std::optional<event::EventBatch> batch = TRY(next_in_file(left.get())))
       TRY(put_left(*batch, left_files));
     return join_partitions(left_files, right_files, depth + 1);
   }
 
   // Many right rows of one key: as many as fit at a time, each time with all left rows. `first` are
   // right rows that were read already.
-  Result<> join_in_parts(std::vector<event::EventBatch> first, Operator& right,
+  Result<> join_in_parts(std::vector<event::EventBatch> first, SpillFile& right,
                          std::unique_ptr<SpillFile> left) {
     BatchSpool waiting(execution_, std::string(kJoinCommand));
     for (event::EventBatch& batch : first) TRY(waiting.add(batch));
@@ -249,7 +236,7 @@ class JoinOperator final : public Operator {
       more = TRY(fill(build, waiting, rest));
       build.finish();
       if (left != nullptr) TRY(left->rewind());
-      TRY(join_part(left.get(), build, partners));
+      TRY(join_part(left.get(), build, &partners));
     }
     return add_unmatched_left(left.get(), partners);
   }
@@ -278,11 +265,11 @@ class JoinOperator final : public Operator {
     }
   }
 
-  Result<> join_part(SpillFile* left, const JoinBuild& build, std::vector<bool>& partners) {
+  // `partners`: null if the build has the whole right side.
+  Result<> join_part(SpillFile* left, const JoinBuild& build, std::vector<bool>* partners) {
     JoinProbe probe(build, command_);
-    probe.mark_partners(&partners);
-    while (std::optional<event::EventBatch> batch =
-               left == nullptr ? std::optional<event::EventBatch>() : TRY(left->next())) {
+    probe.mark_partners(partners);
+    while (std::optional<event::EventBatch> batch = TRY(next_in_file(left))) {
       TRY(execution_.cancellation.check());
       probe.start(*std::move(batch));
       while (std::optional<event::EventBatch> rows = probe.next_rows())
@@ -303,19 +290,6 @@ class JoinOperator final : public Operator {
         if (!partners[row++]) alone.push_back(i);
       if (!alone.empty()) TRY(sort_.add(batch->take(alone)));
     }
-    return {};
-  }
-
-  Result<> join_in_memory(Operator& left, const JoinBuild& build) {
-    JoinProbe probe(build, command_);
-    while (std::optional<event::EventBatch> batch = TRY(left.next())) {
-      TRY(execution_.cancellation.check());
-      probe.start(*std::move(batch));
-      while (std::optional<event::EventBatch> rows = probe.next_rows())
-        TRY(sort_.add(*std::move(rows)));
-    }
-    while (std::optional<event::EventBatch> rows = probe.next_unmatched_right())
-      TRY(add_unmatched_right(*std::move(rows)));
     return {};
   }
 
@@ -365,6 +339,7 @@ class JoinOperator final : public Operator {
   NamedColumns right_names_;
   std::optional<bool> left_ordered_;  // Unknown until there are left rows.
   bool right_ordered_ = false;
+  std::int64_t right_count_ = 0;
   std::uint64_t sequence_ = 0;
 
   std::shared_ptr<const JoinBuild> build_;

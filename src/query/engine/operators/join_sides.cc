@@ -7,6 +7,7 @@
 
 #include "platform/base/shortcuts.h"
 #include "query/engine/operators/key_filter.h"
+#include "query/engine/rows/from_function.h"
 #include "query/execution/spill.h"
 
 namespace lynxdb::query {
@@ -80,36 +81,6 @@ class PartnerFilter final : public Transform {
   base::MemoryReservation memory_;
 };
 
-class RightWithPartners final : public Operator {
- public:
-  RightWithPartners(OperatorPtr input, std::shared_ptr<PartnerFilter> filter, LeftAhead& left,
-                    std::vector<std::string> fields, std::size_t many_rows)
-      : input_(std::move(input)),
-        filter_(std::move(filter)),
-        left_(left),
-        fields_(std::move(fields)),
-        many_rows_(many_rows) {}
-
-  Result<std::optional<event::EventBatch>> next() override {
-    std::optional<event::EventBatch> batch = TRY(input_->next());
-    if (!batch) return batch;
-    if (rows_ < many_rows_ && (rows_ += batch->rows()) >= many_rows_) {
-      const std::deque<event::EventBatch>* left = TRY(left_.read_ahead());
-      if (left != nullptr) filter_->learn(*left, fields_);
-    }
-    // The workers were ahead when the keys came.
-    return std::optional(TRY(filter_->apply(*std::move(batch))));
-  }
-
- private:
-  const OperatorPtr input_;
-  const std::shared_ptr<PartnerFilter> filter_;
-  LeftAhead& left_;
-  const std::vector<std::string> fields_;
-  const std::size_t many_rows_;
-  std::size_t rows_ = 0;  // Counted up to that.
-};
-
 }  // namespace
 
 Result<JoinSides> without_lone_right_rows(OperatorPtr left, const OpenRightSide& open_right,
@@ -120,9 +91,20 @@ Result<JoinSides> without_lone_right_rows(OperatorPtr left, const OpenRightSide&
   auto ahead = std::make_unique<LeftAhead>(std::move(left), execution);
   const auto filter = std::make_shared<PartnerFilter>(execution);
   OperatorPtr input = TRY(open_right(filter));
-  auto right = std::make_unique<RightWithPartners>(
-      std::move(input), filter, *ahead, std::move(fields),
-      base::threshold_of(base::Shortcut::kJoinFilter, is_read_whole ? 16U << 10U : 64U << 10U));
+  const std::size_t many_rows =
+      base::threshold_of(base::Shortcut::kJoinFilter, is_read_whole ? 16U << 10U : 64U << 10U);
+  std::size_t rows = 0;  // Counted up to that.
+  OperatorPtr right = make_operator([=, input = std::move(input), fields = std::move(fields),
+                                     &other = *ahead]() mutable -> NextBatch {
+    std::optional<event::EventBatch> batch = TRY(input->next());
+    if (!batch) return batch;
+    if (rows < many_rows && (rows += batch->rows()) >= many_rows) {
+      const std::deque<event::EventBatch>* all = TRY(other.read_ahead());
+      if (all != nullptr) filter->learn(*all, fields);
+    }
+    // The workers were ahead when the keys came.
+    return TRY(filter->apply(*std::move(batch)));
+  });
   return JoinSides{std::move(ahead), std::move(right)};
 }
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "query/engine/operators/nested.h"
+#include "query/engine/rows/from_function.h"
 #include "query/execution/budget_error.h"
 #include "query/execution/error_place.h"
 #include "query/expression/nodes/field.h"
@@ -22,73 +23,57 @@ std::string map_value_text(event::ValueView value) {
   return text;
 }
 
-class MapOperator final : public Operator {
- public:
-  MapOperator(OperatorPtr input, const spl2::Command& command, OpenSearch open,
-              Execution& execution)
-      : input_(std::move(input)),
-        command_(std::get<spl2::MapCommand>(command.node)),
-        span_(command.span),
-        open_(std::move(open)),
-        execution_(execution),
-        memory_(execution.memory) {}
-
-  Result<std::optional<event::EventBatch>> next() override {
-    if (searches_ == nullptr) {
-      std::vector<OpenPipeline> searches;
-      TRY(placed(read_input(searches), span_));
-      input_.reset();
-      searches_ = make_multisearch(std::move(searches), execution_);
-    }
-    return searches_->next();
-  }
-
- private:
-  Result<> read_input(std::vector<OpenPipeline>& searches) {
-    while (const std::optional<event::EventBatch> batch = TRY(input_->next())) {
-      for (std::size_t row = 0; row < batch->rows(); ++row) {
-        if (searches.size() == command_.max_searches && command_.max_searches > 0) {
-          execution_.hints.add(fmt::format(
-              "map ran a search for the first {} rows only; raise maxsearches", searches.size()));
-          return {};
-        }
-        if (searches.size() == kMapSearchesMax)
-          return Error{ErrorCode::kInvalidArgument,
-                       fmt::format("map can run at most {} searches", kMapSearchesMax),
-                       "join, or a subsearch"};
-        searches.push_back(TRY(search_for(batch->slice(row, 1), searches.size() + 1)));
+// For each search, the values of the fields that it names.
+Result<std::vector<std::vector<std::string>>> read_map_values(Operator& input,
+                                                              const spl2::MapCommand& command,
+                                                              base::MemoryReservation& memory,
+                                                              Execution& execution) {
+  std::vector<std::vector<std::string>> searches;
+  while (const std::optional<event::EventBatch> batch = TRY(input.next())) {
+    for (std::size_t row = 0; row < batch->rows(); ++row) {
+      if (searches.size() == command.max_searches && command.max_searches > 0) {
+        execution.hints.add(fmt::format(
+            "map ran a search for the first {} rows only; raise maxsearches", searches.size()));
+        return searches;
+      }
+      if (searches.size() == kMapSearchesMax)
+        return Error{ErrorCode::kInvalidArgument,
+                     fmt::format("map can run at most {} searches", kMapSearchesMax),
+                     "join, or a subsearch"};
+      const event::EventBatch one = batch->slice(row, 1);
+      std::vector<std::string>& values = searches.emplace_back();
+      for (const std::string& field : command.fields) {
+        values.push_back(field == "_serial_id"
+                             ? std::to_string(searches.size())
+                             : map_value_text(resolve_field(one, field)->view(0)));
+        if (!memory.resize(memory.bytes() + values.back().size() + sizeof(std::string)))
+          return out_of_memory(execution.memory, "map");
       }
     }
-    return {};
   }
-
-  Result<OpenPipeline> search_for(const event::EventBatch& row, std::size_t number) {
-    std::vector<std::string> values;
-    for (const std::string& field : command_.fields) {
-      values.push_back(field == "_serial_id" ? std::to_string(number)
-                                             : map_value_text(resolve_field(row, field)->view(0)));
-      if (!memory_.resize(memory_.bytes() + values.back().size() + sizeof(std::string)))
-        return out_of_memory(execution_.memory, "map");
-    }
-    return OpenPipeline([this, values = std::move(values)]() -> Result<OperatorPtr> {
-      return open_(TRY(placed(spl2::map_search(command_, values), span_)));
-    });
-  }
-
-  OperatorPtr input_;
-  const spl2::MapCommand command_;
-  const spl2::Span span_;
-  const OpenSearch open_;
-  Execution& execution_;
-  base::MemoryReservation memory_;
-  OperatorPtr searches_;
-};
+  return searches;
+}
 
 }  // namespace
 
 OperatorPtr make_map(OperatorPtr input, const spl2::Command& command, OpenSearch open,
                      Execution& execution) {
-  return std::make_unique<MapOperator>(std::move(input), command, std::move(open), execution);
+  return make_lazy(execution,
+                   [input = std::move(input), command, open = std::move(open),
+                    memory = base::MemoryReservation(execution.memory),
+                    &execution]() mutable -> Result<OperatorPtr> {
+                     const auto& map = std::get<spl2::MapCommand>(command.node);
+                     auto rows =
+                         TRY(placed(read_map_values(*input, map, memory, execution), command.span));
+                     input.reset();
+                     std::vector<OpenPipeline> searches;
+                     for (std::vector<std::string>& row : rows)
+                       searches.emplace_back([&open, &map, span = command.span,
+                                              values = std::move(row)]() -> Result<OperatorPtr> {
+                         return open(TRY(placed(spl2::map_search(map, values), span)));
+                       });
+                     return make_multisearch(std::move(searches), execution);
+                   });
 }
 
 }  // namespace lynxdb::query

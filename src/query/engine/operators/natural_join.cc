@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "query/engine/rows/batch_spool.h"
+#include "query/engine/rows/from_function.h"
 
 namespace lynxdb::query {
 namespace {
@@ -41,60 +42,38 @@ class SpooledJoinSide final : public Operator {
   std::set<std::string> names_;
 };
 
-class NaturalJoin final : public Operator {
- public:
-  NaturalJoin(OperatorPtr left, OpenPipeline open_right, spl2::JoinCommand command,
-              Execution& execution)
-      : left_(std::move(left)),
-        open_right_(std::move(open_right)),
-        command_(std::move(command)),
-        execution_(execution) {}
-
-  Result<std::optional<event::EventBatch>> next() override {
-    if (rows_ == nullptr) TRY(start());
-    std::optional<event::EventBatch> batch = TRY(rows_->next());
-    if (batch) batch->remove(kAllRowsKey);
-    return batch;
+Result<OperatorPtr> open_natural_join(Operator& left_input, const OpenPipeline& open_right,
+                                      spl2::JoinCommand command, Execution& execution) {
+  auto left = std::make_unique<SpooledJoinSide>(execution);
+  auto right = std::make_unique<SpooledJoinSide>(execution);
+  TRY(left->fill(left_input));
+  const OperatorPtr right_input = TRY(open_right());
+  TRY(right->fill(*right_input));
+  // The time of an event is no key, but that of a bucket is.
+  const bool are_tables = !left->has(event::kRaw) && !right->has(event::kRaw);
+  command.fields = {kAllRowsKey};
+  for (const std::string& name : left->names()) {
+    const bool is_internal = name.starts_with('_') || name < " ";
+    if (right->has(name) && (!is_internal || (name == event::kTime && are_tables)))
+      command.fields.push_back(name);
   }
-
- private:
-  Result<> start() {
-    auto left = std::make_unique<SpooledJoinSide>(execution_);
-    auto right = std::make_unique<SpooledJoinSide>(execution_);
-    TRY(left->fill(*left_));
-    const OperatorPtr right_input = TRY(open_right_());
-    TRY(right->fill(*right_input));
-    // The time of an event is no key, but that of a bucket is.
-    const bool are_tables = !left->has(event::kRaw) && !right->has(event::kRaw);
-    command_.fields = {kAllRowsKey};
-    for (const std::string& name : left->names()) {
-      const bool is_internal = name.starts_with('_') || name < " ";
-      if (right->has(name) && (!is_internal || (name == event::kTime && are_tables)))
-        command_.fields.push_back(name);
-    }
-    OperatorPtr partners = std::move(right);
-    if (command_.matches_max > 0)
-      partners =
-          make_dedup(std::move(partners), {command_.matches_max, command_.fields}, execution_);
-    const auto open = [&](const TransformPtr& /*filter*/) -> Result<OperatorPtr> {
-      return std::move(partners);
-    };
-    rows_ = TRY(make_join(std::move(left), open, command_, execution_));
-    return {};
-  }
-
-  OperatorPtr left_;
-  OpenPipeline open_right_;
-  spl2::JoinCommand command_;
-  Execution& execution_;
-  OperatorPtr rows_;
-};
+  OperatorPtr partners = std::move(right);
+  if (command.matches_max > 0)
+    partners = make_dedup(std::move(partners), {command.matches_max, command.fields}, execution);
+  const auto open = [&](const TransformPtr& /*filter*/) -> Result<OperatorPtr> {
+    return std::move(partners);
+  };
+  return without_field(TRY(make_join(std::move(left), open, command, execution)), kAllRowsKey);
+}
 
 }  // namespace
 
 OperatorPtr make_natural_join(OperatorPtr left, OpenPipeline open_right,
                               const spl2::JoinCommand& command, Execution& execution) {
-  return std::make_unique<NaturalJoin>(std::move(left), std::move(open_right), command, execution);
+  return make_lazy(
+      execution, [left = std::move(left), open_right = std::move(open_right), command, &execution] {
+        return open_natural_join(*left, open_right, command, execution);
+      });
 }
 
 }  // namespace lynxdb::query

@@ -1,46 +1,28 @@
 #include <utility>
 
+#include <vector>
 #include "query/engine/operators/operators.h"
 #include "query/engine/rows/external_sort.h"
+#include "query/engine/rows/from_function.h"
 #include "query/engine/rows/ordinal.h"
 
 namespace lynxdb::query {
-namespace {
 
 // Sorts by row number, descending: the sort brings the spilling along.
-class ReverseOperator final : public Operator {
- public:
-  ReverseOperator(OperatorPtr input, Execution& execution)
-      : input_(std::move(input)),
-        sort_({{kOrdinalField, /*descending=*/true, {}}}, execution, "reverse") {}
-
-  Result<std::optional<event::EventBatch>> next() override {
-    if (input_ != nullptr) TRY(consume());
-    std::optional<event::EventBatch> batch = TRY(sort_.next());
-    if (batch) batch->remove(kOrdinalField);
-    return batch;
-  }
-
- private:
-  Result<> consume() {
-    std::int64_t row = 0;
-    while (std::optional<event::EventBatch> batch = TRY(input_->next())) {
-      set_ordinals(*batch, kOrdinalField, row);
-      row += static_cast<std::int64_t>(batch->rows());
-      TRY(sort_.add(*std::move(batch)));
-    }
-    input_.reset();
-    return sort_.finish();
-  }
-
-  OperatorPtr input_;
-  ExternalSort sort_;
-};
-
-}  // namespace
-
 OperatorPtr make_reverse(OperatorPtr input, Execution& execution) {
-  return std::make_unique<ReverseOperator>(std::move(input), execution);
+  return make_lazy(
+      execution, [input = std::move(input), &execution]() mutable -> Result<OperatorPtr> {
+        const spl2::SortKey backwards{kOrdinalField, /*descending=*/true, {}};
+        auto sort = std::make_unique<ExternalSort>(std::vector{backwards}, execution, "reverse");
+        std::int64_t rows = 0;
+        while (std::optional<event::EventBatch> batch = TRY(input->next())) {
+          number_rows(*batch, kOrdinalField, rows);
+          TRY(sort->add(*batch));
+        }
+        input.reset();
+        TRY(sort->finish());
+        return without_field(std::move(sort), kOrdinalField);
+      });
 }
 
 }  // namespace lynxdb::query

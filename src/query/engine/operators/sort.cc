@@ -2,6 +2,7 @@
 
 #include "query/engine/operators/operators.h"
 #include "query/engine/rows/external_sort.h"
+#include "query/engine/rows/from_function.h"
 #include "query/engine/rows/ordinal.h"
 #include "query/engine/rows/top_rows.h"
 #include "query/engine/transforms/field_names.h"
@@ -9,79 +10,44 @@
 namespace lynxdb::query {
 namespace {
 
-class SortOperator final : public Operator {
- public:
-  SortOperator(OperatorPtr input, std::vector<spl2::SortKey> keys,
-               std::optional<std::uint64_t> limit, Execution& execution, Ties ties)
-      : input_(std::move(input)),
-        ties_(ties),
-        keys_(std::move(keys)),
-        limit_(limit),
-        execution_(execution),
-        sort_(keys_, execution, "sort", 1, FieldOrder::kOfInput) {}
-
-  Result<std::optional<event::EventBatch>> next() override {
-    if (limit_ == 0) return std::optional<event::EventBatch>();
-    if (input_ != nullptr) {
-      TRY(consume());
-      input_.reset();
-      TRY(sort_.finish());
-    }
-    std::optional<event::EventBatch> batch = TRY(sort_.next());
-    if (batch && ties_ == Ties::kReversed) batch->remove(kOrdinalField);
-    if (!batch || !limit_) return batch;
-    const std::uint64_t rows = std::min<std::uint64_t>(*limit_, batch->rows());
-    *limit_ -= rows;
-    return std::optional(batch->slice(0, static_cast<std::size_t>(rows)));
-  }
-
- private:
-  Result<std::optional<event::EventBatch>> pull() {
-    TRY(execution_.cancellation.check());
-    std::optional<event::EventBatch> batch = TRY(input_->next());
-    if (batch && ties_ == Ties::kReversed)
-      set_ordinals(*batch, kOrdinalField,
-                   std::exchange(rows_, rows_ + static_cast<std::int64_t>(batch->rows())));
-    if (batch)
-      for (const spl2::SortKey& key : keys_) name_field(*batch, key.field);
+// Reads `input` to its end, and then destroys it.
+Result<OperatorPtr> sort_input(OperatorPtr& input, const std::vector<spl2::SortKey>& keys,
+                               std::optional<std::uint64_t> limit, Ties ties,
+                               Execution& execution) {
+  std::int64_t rows = 0;
+  const auto pull = [&]() -> NextBatch {
+    TRY(execution.cancellation.check());
+    std::optional<event::EventBatch> batch = TRY(input->next());
+    if (!batch) return batch;
+    if (ties == Ties::kReversed) number_rows(*batch, kOrdinalField, rows);
+    for (const spl2::SortKey& key : keys) name_field(*batch, key.field);
     return batch;
+  };
+  auto sort = std::make_unique<ExternalSort>(keys, execution, "sort", 1, FieldOrder::kOfInput);
+  if (limit) {
+    // Until the input ends, or the first rows alone do not fit in memory: then the rest goes the
+    // way of a full sort.
+    TopRows top(keys, *limit, execution);
+    while (const std::optional<event::EventBatch> batch = TRY(pull()))
+      if (!top.add(*batch)) break;
+    for (const event::EventBatch& candidates : top.take_candidates()) TRY(sort->add(candidates));
   }
-
-  Result<> consume() {
-    if (limit_) TRY(consume_top());
-    while (std::optional<event::EventBatch> batch = TRY(pull())) TRY(sort_.add(*std::move(batch)));
-    return {};
-  }
-
-  // Until the input ends, or the first rows alone do not fit in memory: then the rest goes the way
-  // of a full sort.
-  Result<> consume_top() {
-    TopRows top(keys_, *limit_, execution_);
-    bool fits = true;
-    while (fits) {
-      const std::optional<event::EventBatch> batch = TRY(pull());
-      if (!batch) break;
-      fits = top.add(*batch);
-    }
-    for (event::EventBatch& rows : top.take_candidates()) TRY(sort_.add(rows));
-    return {};
-  }
-
-  OperatorPtr input_;
-  const Ties ties_;
-  std::int64_t rows_ = 0;
-  std::vector<spl2::SortKey> keys_;
-  std::optional<std::uint64_t> limit_;  // Rows still wanted.
-  Execution& execution_;
-  ExternalSort sort_;
-};
+  while (const std::optional<event::EventBatch> batch = TRY(pull())) TRY(sort->add(*batch));
+  input.reset();
+  TRY(sort->finish());
+  return sort;
+}
 
 }  // namespace
 
 OperatorPtr make_sort(OperatorPtr input, std::vector<spl2::SortKey> keys,
                       std::optional<std::uint64_t> limit, Execution& execution, Ties ties) {
   if (ties == Ties::kReversed) keys.push_back({kOrdinalField, /*descending=*/true, {}});
-  return std::make_unique<SortOperator>(std::move(input), std::move(keys), limit, execution, ties);
+  OperatorPtr rows = make_lazy(execution, [=, input = std::move(input), &execution]() mutable {
+    return sort_input(input, keys, limit, ties, execution);
+  });
+  if (ties == Ties::kReversed) rows = without_field(std::move(rows), kOrdinalField);
+  return limit ? make_head(std::move(rows), *limit) : std::move(rows);
 }
 
 }  // namespace lynxdb::query

@@ -8,6 +8,8 @@
 #include "data/event/attached_fields.h"
 #include "query/engine/operators/nested.h"
 #include "query/engine/rows/batch_spool.h"
+#include "query/engine/rows/from_function.h"
+#include "query/execution/error_place.h"
 #include "query/execution/spill.h"
 #include "query/expression/nodes/time_value.h"
 
@@ -113,86 +115,41 @@ Result<std::vector<spl2::Command>> expansion_of(const spl2::Command& command,
   return commands;
 }
 
-class DeferredOperator final : public Operator {
- public:
-  DeferredOperator(OperatorPtr input, spl2::Command command, spl2::TimeBounds searched,
-                   ContinuePipeline run, Execution& execution)
-      : rows_(std::move(input)),
-        command_(std::move(command)),
-        searched_(searched),
-        run_(std::move(run)),
-        execution_(execution) {}
-
-  Result<std::optional<event::EventBatch>> next() override {
-    if (!std::exchange(is_expanded_, true)) {
-      if (Result<> done = expand(); !done) {
-        Error error = std::move(done).error();
-        if (error.code == ErrorCode::kInvalidArgument && !error.span) error.span = command_.span;
-        return error;
-      }
-    }
-    return rows_->next();
+// Replaces `rows` with a spool of them if the command needs to know them.
+Result<spl2::InputFacts> facts_of_input(OperatorPtr& rows, const spl2::Command& command,
+                                        spl2::TimeBounds searched, Execution& execution) {
+  const spl2::InputNeeds& needs = std::get<spl2::DeferredCommand>(command.node).needs;
+  spl2::InputFacts facts{.searched = searched, .now_ns = execution.now_ns};
+  const bool reads_times = needs.times && !searched.from_ns;
+  facts.times = {searched.from_ns, searched.to_ns.value_or(execution.now_ns)};
+  if (!needs.columns && !reads_times) return facts;
+  InputSurvey survey;
+  auto spool = std::make_unique<InputSpool>(execution, command.name);
+  while (const std::optional<event::EventBatch> batch = TRY(rows->next())) {
+    if (needs.columns) TRY(survey.add_columns(*batch, command.name));
+    if (reads_times) survey.add_times(*batch);
+    TRY(spool->add(*batch));
   }
-
- private:
-  Result<> expand() {
-    const auto& deferred = std::get<spl2::DeferredCommand>(command_.node);
-    spl2::InputFacts facts{.searched = searched_, .now_ns = execution_.now_ns};
-    const bool reads_times = deferred.needs.times && !searched_.from_ns;
-    facts.times = {searched_.from_ns, searched_.to_ns.value_or(execution_.now_ns)};
-    if (deferred.needs.columns || reads_times) {
-      const InputSurvey survey = TRY(spool(deferred.needs.columns, reads_times));
-      survey.describe_columns(facts);
-      if (reads_times) facts.times = survey.times();
-    }
-    const std::vector<spl2::Command> commands = TRY(expansion_of(command_, facts));
-    rows_ = TRY(run_(std::move(rows_), commands));
-    return {};
-  }
-
-  Result<InputSurvey> spool(bool reads_columns, bool reads_times) {
-    InputSurvey survey;
-    auto spool = std::make_unique<InputSpool>(execution_, command_.name);
-    while (const std::optional<event::EventBatch> batch = TRY(rows_->next())) {
-      if (reads_columns) TRY(survey.add_columns(*batch, command_.name));
-      if (reads_times) survey.add_times(*batch);
-      TRY(spool->add(*batch));
-    }
-    rows_ = std::move(spool);
-    return survey;
-  }
-
-  OperatorPtr rows_;
-  const spl2::Command command_;
-  const spl2::TimeBounds searched_;
-  const ContinuePipeline run_;
-  Execution& execution_;
-  bool is_expanded_ = false;
-};
-
-// Passes its rows on, and keeps a copy.
-class SpoolingTee final : public Operator {
- public:
-  SpoolingTee(OperatorPtr input, InputSpool& copy) : input_(std::move(input)), copy_(copy) {}
-
-  Result<std::optional<event::EventBatch>> next() override {
-    std::optional<event::EventBatch> batch = TRY(input_->next());
-    if (batch) TRY(copy_.add(*batch));
-    return batch;
-  }
-
- private:
-  OperatorPtr input_;
-  InputSpool& copy_;
-};
+  rows = std::move(spool);
+  survey.describe_columns(facts);
+  if (reads_times) facts.times = survey.times();
+  return facts;
+}
 
 }  // namespace
 
 OperatorPtr make_deferred_command(OperatorPtr input, const spl2::Command& command,
                                   spl2::TimeBounds searched, ContinuePipeline run,
                                   Execution& execution) {
-  return std::make_unique<DeferredOperator>(std::move(input), command, searched, std::move(run),
-                                            execution);
+  auto expand = [rows = std::move(input), command, searched, run = std::move(run),
+                 &execution]() mutable -> Result<OperatorPtr> {
+    const spl2::InputFacts facts = TRY(facts_of_input(rows, command, searched, execution));
+    const std::vector<spl2::Command> commands = TRY(expansion_of(command, facts));
+    return run(std::move(rows), commands);
+  };
+  return make_lazy(execution, [expand = std::move(expand), span = command.span]() mutable {
+    return placed(expand(), span);
+  });
 }
 
 Result<std::vector<spl2::Command>> expand_for_rows(const spl2::Command& command, Operator& rows) {
@@ -207,7 +164,12 @@ Result<std::vector<spl2::Command>> expand_for_rows(const spl2::Command& command,
 OperatorPtr make_appendpipe(OperatorPtr input, const spl2::AppendpipeCommand& command,
                             ContinuePipeline run, Execution& execution) {
   auto spool = std::make_unique<InputSpool>(execution, "appendpipe");
-  auto tee = std::make_unique<SpoolingTee>(std::move(input), *spool);
+  // Passes its rows on, and keeps a copy.
+  OperatorPtr tee = make_operator([input = std::move(input), &kept = *spool]() -> NextBatch {
+    std::optional<event::EventBatch> batch = TRY(input->next());
+    if (batch) TRY(kept.add(*batch));
+    return batch;
+  });
   const auto copy = std::make_shared<OperatorPtr>(std::move(spool));
   return make_append(
       std::move(tee),

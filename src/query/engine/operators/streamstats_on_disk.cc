@@ -42,11 +42,6 @@ std::vector<std::string> outputs_of(const AggregationSpec& spec) {
   return outputs;
 }
 
-Result<std::optional<EventBatch>> next_of(SpillFile* file) {
-  if (file == nullptr) return std::optional<EventBatch>();
-  return file->next();
-}
-
 }  // namespace
 
 EventBatch StreamEntries::make(const AggregationSpec& spec, const EventBatch& rows, bool with_time,
@@ -181,18 +176,18 @@ Result<> StreamstatsOnDisk::compute_file(std::unique_ptr<SpillFile> groups,
   if (groups != nullptr) {
     while (const std::optional<std::string> block = TRY(groups->next_bytes())) {
       TRY(loaded.decode(*block));
-      if (!account(loaded)) return split(loaded, groups.get(), entries.get(), depth);
+      if (!account(loaded)) return split(loaded, groups.get(), *entries, depth);
     }
   }
   while (const std::optional<EventBatch> batch = TRY(entries->next())) {
     TRY(execution_.cancellation.check());
     TRY(run(loaded, *batch));
-    if (!account(loaded)) return split(loaded, nullptr, entries.get(), depth);
+    if (!account(loaded)) return split(loaded, nullptr, *entries, depth);
   }
   return {};
 }
 
-Result<> StreamstatsOnDisk::split(const StreamGroups& loaded, SpillFile* groups, SpillFile* entries,
+Result<> StreamstatsOnDisk::split(const StreamGroups& loaded, SpillFile* groups, SpillFile& entries,
                                   unsigned depth) {
   if (loaded.size() < 2 || depth + 1 >= PartitionFiles::kDepthMax)
     return out_of_memory(execution_.memory, kStreamstatsOnDiskCommand);
@@ -206,7 +201,7 @@ Result<> StreamstatsOnDisk::split(const StreamGroups& loaded, SpillFile* groups,
       TRY(parts.add_groups(more, keys));
     }
   }
-  while (const std::optional<EventBatch> batch = TRY(next_of(entries))) {
+  while (const std::optional<EventBatch> batch = TRY(entries.next())) {
     TRY(execution_.cancellation.check());
     TRY(parts.add_entries(*batch, keys));
   }

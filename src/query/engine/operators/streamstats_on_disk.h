@@ -52,7 +52,7 @@ class StreamstatsOnDisk {
   Result<> compute_file(std::unique_ptr<SpillFile> groups, std::unique_ptr<SpillFile> entries,
                         unsigned depth);
   // Goes on where the memory ended.
-  Result<> split(const StreamGroups& loaded, SpillFile* groups, SpillFile* entries, unsigned depth);
+  Result<> split(const StreamGroups& loaded, SpillFile* groups, SpillFile& entries, unsigned depth);
   Result<> run(StreamGroups& groups, const event::EventBatch& entries);
   bool account(const StreamGroups& groups);
 

@@ -13,6 +13,7 @@
 #include "query/engine/operators/transaction_rows.h"
 #include "query/engine/rows/external_sort.h"
 #include "query/engine/rows/ordinal.h"
+#include "query/engine/rows/row_spool.h"
 #include "query/engine/transforms/search.h"
 #include "query/execution/budget_error.h"
 #include "query/execution/expression_memory.h"
@@ -30,44 +31,15 @@ constexpr std::size_t kEventShare = 2;
 constexpr std::size_t kRowShare = 4;
 constexpr std::size_t kBuiltBytesMax = 1U << 20U;
 
-// startswith or endswith. Immutable.
-class EventCondition {
- public:
-  static Result<std::optional<EventCondition>> compile_from(
-      const std::optional<spl2::TransactionCommand::Condition>& condition,
-      const CompileContext& context) {
-    if (!condition) return std::optional<EventCondition>();
-    EventCondition compiled;
-    if (condition->search != nullptr)
-      compiled.matcher_ = make_matcher(*condition->search, context.now_ns);
-    else
-      compiled.expression_ =
-          TRY(compile(*condition->expr, context.now_ns, context.upstream_columns));
-    return std::optional(std::move(compiled));
-  }
-
-  Result<RowMask> rows_of(const event::EventBatch& batch, Execution& execution) const {
-    ExpressionMemory made(execution);
-    RowMask rows = matching(batch);
-    TRY(made.check("transaction"));
-    return rows;
-  }
-
- private:
-  RowMask matching(const event::EventBatch& batch) const {
-    if (matcher_ != nullptr) {
-      RowMask mask(batch.rows(), true);
-      matcher_->filter(batch, mask);
-      return mask;
-    }
-    RowMask mask(batch.rows(), false);
-    for (const std::uint32_t row : matching_rows(*expression_, batch)) mask.set(row);
-    return mask;
-  }
-
-  SearchMatcherPtr matcher_;
-  ExpressionPtr expression_;
-};
+// startswith or endswith; null if it is not given.
+Result<SearchMatcherPtr> event_condition(
+    const std::optional<spl2::TransactionCommand::Condition>& condition,
+    const CompileContext& context) {
+  if (!condition) return SearchMatcherPtr();
+  if (condition->search != nullptr) return make_matcher(*condition->search, context.now_ns);
+  return condition_matcher(
+      TRY(compile(*condition->expr, context.now_ns, context.upstream_columns)));
+}
 
 // Sorts the events by key and time, so that only one transaction is open at a time; sorts the rows
 // by time at the end. With rules=splunk it goes back in time, and if events have different sets of
@@ -75,8 +47,8 @@ class EventCondition {
 class TransactionOperator final : public Operator {
  public:
   TransactionOperator(OperatorPtr input, const spl2::TransactionCommand& command,
-                      std::optional<EventCondition> starts, std::optional<EventCondition> ends,
-                      bool newest_first, Execution& execution)
+                      SearchMatcherPtr starts, SearchMatcherPtr ends, bool newest_first,
+                      Execution& execution)
       : input_(std::move(input)),
         command_(command),
         starts_(std::move(starts)),
@@ -119,9 +91,9 @@ class TransactionOperator final : public Operator {
     while (std::optional<event::EventBatch> batch = TRY(input_->next())) {
       leave_out_keyless(*batch);
       if (batch->rows() == 0) continue;
-      set_ordinals(*batch, kOrdinalField, row);
-      row += static_cast<std::int64_t>(batch->rows());
-      const std::array<event::ColumnPtr, 2> words = keys.of(key_columns(*batch), batch->rows());
+      number_rows(*batch, kOrdinalField, row);
+      const std::array<event::ColumnPtr, 2> words =
+          keys.of(resolve_fields(*batch, command_.fields), batch->rows());
       batch->set(kSecondOrdinalField, words[0]);
       batch->set(kThirdOrdinalField, words[1]);
       // rename, rex and stats leave numbers and text there.
@@ -140,7 +112,7 @@ class TransactionOperator final : public Operator {
       if (const auto ns = time_of(*times, row))
         oldest_ns_ = std::min(oldest_ns_.value_or(*ns), *ns);
     if (command_.fields.size() == 1) return;
-    const std::vector<event::ColumnPtr> columns = key_columns(batch);
+    const std::vector<event::ColumnPtr> columns = resolve_fields(batch, command_.fields);
     if (columns.size() <= kLinkedKeysMax) {
       for (std::size_t row = 0; row < batch.rows(); ++row)
         key_masks_.insert(key_mask(columns, row));
@@ -162,7 +134,7 @@ class TransactionOperator final : public Operator {
     TransactionLinks links(command_, key_masks_, execution_);
     while (std::optional<event::EventBatch> batch = TRY(by_time->next())) {
       TRY(execution_.cancellation.check());
-      const std::vector<event::ColumnPtr> keys = key_columns(*batch);
+      const std::vector<event::ColumnPtr> keys = resolve_fields(*batch, command_.fields);
       const RowMask starts = TRY(rows_of(starts_, *batch));
       const RowMask ends = TRY(rows_of(ends_, *batch));
       const event::ColumnPtr times = resolve_field(*batch, event::kTime);
@@ -178,21 +150,18 @@ class TransactionOperator final : public Operator {
     return events_->finish();
   }
 
-  Result<RowMask> rows_of(const std::optional<EventCondition>& condition,
-                          const event::EventBatch& batch) const {
-    if (!condition) return RowMask(batch.rows(), false);
-    return condition->rows_of(batch, execution_);
-  }
-
-  std::vector<event::ColumnPtr> key_columns(const event::EventBatch& batch) const {
-    std::vector<event::ColumnPtr> columns;
-    for (const std::string& field : command_.fields) columns.push_back(resolve_field(batch, field));
-    return columns;
+  Result<RowMask> rows_of(const SearchMatcherPtr& condition, const event::EventBatch& batch) const {
+    RowMask rows(batch.rows(), condition != nullptr);
+    if (condition == nullptr) return rows;
+    ExpressionMemory made(execution_);
+    condition->filter(batch, rows);
+    TRY(made.check(kTransactionCommand));
+    return rows;
   }
 
   // Events that have none of the fields have nothing in common.
   void leave_out_keyless(event::EventBatch& batch) const {
-    const std::vector<event::ColumnPtr> columns = key_columns(batch);
+    const std::vector<event::ColumnPtr> columns = resolve_fields(batch, command_.fields);
     if (!std::ranges::all_of(columns, &event::Column::has_nulls)) return;
     std::vector<std::uint32_t> rows;
     for (std::uint32_t row = 0; row < batch.rows(); ++row)
@@ -259,18 +228,16 @@ class TransactionOperator final : public Operator {
   }
 
   Result<> group_batch(const std::shared_ptr<const event::EventBatch>& batch) {
-    std::optional<RowMask> starts;
-    std::optional<RowMask> ends;
-    if (starts_) starts = TRY(rows_of(starts_, *batch));
-    if (ends_) ends = TRY(rows_of(ends_, *batch));
+    const RowMask starts = TRY(rows_of(starts_, *batch));
+    const RowMask ends = TRY(rows_of(ends_, *batch));
     const std::span<const std::int64_t> highs = (*batch->find(kSecondOrdinalField))->int_values();
     const std::span<const std::int64_t> lows = (*batch->find(kThirdOrdinalField))->int_values();
     const event::ColumnPtr times = resolve_field(*batch, event::kTime);
     for (std::uint32_t row = 0; row < batch->rows(); ++row) {
       const std::pair key(highs[row], lows[row]);
       const std::optional<std::int64_t> ns = time_of(*times, row);
-      const bool begins = starts && starts->test(row);
-      const bool is_left_out = starts && !begins && !command_.keeps_unstarted;
+      const bool begins = starts.test(row);
+      const bool is_left_out = starts_ && !begins && !command_.keeps_unstarted;
       if (!open_.empty() && (key != open_key_ || begins || is_full(ns))) {
         const bool goes_on = key == open_key_;
         TRY(close(!ends_));
@@ -283,7 +250,7 @@ class TransactionOperator final : public Operator {
         lacks_start_ = command_.keeps_unstarted && !begins;
       }
       add_event(batch, row, ns);
-      if (ends && ends->test(row)) TRY(close(true));
+      if (ends.test(row)) TRY(close(true));
     }
     return hold_open_events();
   }
@@ -353,8 +320,8 @@ class TransactionOperator final : public Operator {
 
   OperatorPtr input_;
   const spl2::TransactionCommand command_;
-  const std::optional<EventCondition> starts_;
-  const std::optional<EventCondition> ends_;
+  const SearchMatcherPtr starts_;
+  const SearchMatcherPtr ends_;
   Execution& execution_;
   const bool newest_first_;
 
@@ -379,8 +346,8 @@ class TransactionOperator final : public Operator {
 
 Result<OperatorPtr> make_transaction(OperatorPtr input, const spl2::TransactionCommand& command,
                                      const CompileContext& context, Execution& execution) {
-  auto starts = TRY(EventCondition::compile_from(command.startswith, context));
-  auto ends = TRY(EventCondition::compile_from(command.endswith, context));
+  auto starts = TRY(event_condition(command.startswith, context));
+  auto ends = TRY(event_condition(command.endswith, context));
   return OperatorPtr(std::make_unique<TransactionOperator>(std::move(input), command,
                                                            std::move(starts), std::move(ends),
                                                            context.newest_first, execution));

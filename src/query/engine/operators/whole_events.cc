@@ -9,6 +9,7 @@
 #include "data/event/packed_fields.h"
 #include "platform/base/check.h"
 #include "query/engine/operators/transaction_rows.h"
+#include "query/engine/rows/from_function.h"
 #include "query/execution/allocation_meter.h"
 #include "query/execution/scan_memory.h"
 
@@ -16,21 +17,6 @@ namespace lynxdb::query {
 namespace {
 
 using event::EventBatch;
-
-class Packing final : public Transform {
- public:
-  Packing(LateFields late, Packs packs) : late_(std::move(late)), packs_(packs) {}
-
-  Result<EventBatch> apply(EventBatch batch) const override {
-    const auto is_early = [&](std::string_view name) { return late_.is_early(name); };
-    if (packs_ == Packs::kAll) return event::pack_fields(std::move(batch), std::not_fn(is_early));
-    return batch.ordered() ? batch : event::concat_packing({std::move(batch)}, is_early);
-  }
-
- private:
-  const LateFields late_;
-  const Packs packs_;
-};
 
 template <typename Visit>
 void for_each_reference(std::string_view cell, const Visit& visit) {
@@ -153,7 +139,11 @@ OperatorPtr make_whole_events(OperatorPtr input, WholeEventsOptions options, Exe
 }
 
 TransformPtr make_packing(LateFields late, Packs packs) {
-  return std::make_shared<Packing>(std::move(late), packs);
+  return make_transform([late = std::move(late), packs](event::EventBatch batch) {
+    const auto is_early = [&](std::string_view name) { return late.is_early(name); };
+    if (packs == Packs::kAll) return event::pack_fields(std::move(batch), std::not_fn(is_early));
+    return batch.ordered() ? batch : event::concat_packing({std::move(batch)}, is_early);
+  });
 }
 
 }  // namespace lynxdb::query

@@ -1,32 +1,18 @@
 #include "query/engine/plan/attached_values.h"
 
 #include <algorithm>
-#include <memory>
-#include <utility>
 #include <variant>
 #include <vector>
 
 #include "data/event/attached_fields.h"
 #include "data/event/label_fields.h"
 #include "query/engine/plan/field_usage.h"
+#include "query/engine/rows/from_function.h"
 #include "query/spl2/descriptor.h"
 #include "query/spl2/traits.h"
 
 namespace lynxdb::query {
 namespace {
-
-class DropColumns final : public Transform {
- public:
-  explicit DropColumns(std::vector<std::string_view> names) : names_(std::move(names)) {}
-
-  Result<event::EventBatch> apply(event::EventBatch batch) const override {
-    for (const std::string_view name : names_) batch.remove(name);
-    return batch;
-  }
-
- private:
-  const std::vector<std::string_view> names_;
-};
 
 // Nesting is bounded by the parser, here and for pipelines.
 bool has_word_term(const spl2::SearchPtr& expr) {
@@ -114,7 +100,10 @@ TransformPtr drop_attached_values(const Plan& plan) {
   if (ends_here(reads_attached)) names.push_back(event::kAttachedValues);
   if (ends_here(reads_label_names)) names.push_back(event::kLabelNames);
   if (names.empty()) return nullptr;
-  return std::make_shared<DropColumns>(std::move(names));
+  return make_transform([names](event::EventBatch batch) {
+    for (const std::string_view name : names) batch.remove(name);
+    return batch;
+  });
 }
 
 }  // namespace lynxdb::query

@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <memory>
 #include <utility>
 #include <variant>
 
@@ -11,6 +10,7 @@
 #include "query/engine/plan/attached_values.h"
 #include "query/engine/plan/plan.h"
 #include "query/engine/plan/scan_filters.h"
+#include "query/engine/rows/from_function.h"
 #include "query/engine/run/shard_text.h"
 #include "query/engine/transforms/transforms.h"
 #include "query/spl2/printer.h"
@@ -54,19 +54,13 @@ Result<> check_delete_query(const spl2::Query& query, std::int64_t now_ns) {
 }
 
 // Runs a filter with `_error`, `_service` and `_message` as ordinary fields.
-class OnOwnFields final : public Transform {
- public:
-  explicit OnOwnFields(TransformPtr keep) : keep_(std::move(keep)) {}
-
-  Result<event::EventBatch> apply(event::EventBatch batch) const override {
+TransformPtr on_own_fields(const TransformPtr& keep) {
+  return make_transform([keep](event::EventBatch batch) {
     for (const std::string_view name : event::kComputedFields)
       batch.set(name, batch.column_or_nulls(name), true);
-    return keep_->apply(std::move(batch));
-  }
-
- private:
-  const TransformPtr keep_;
-};
+    return keep->apply(std::move(batch));
+  });
+}
 
 }  // namespace
 
@@ -105,9 +99,7 @@ Result<ScanRequest> plan_delete_filter(const std::string& text, base::FeatureLev
   // An older delete must not take more events than it did.
   for (ScanFilter& filter : plan.scan.filters)
     if (!event::computed_field_in(filter.text).empty())
-      filter = {.fields = filter.fields,
-                .keep = std::make_shared<OnOwnFields>(filter.keep),
-                .text = filter.text};
+      filter = {.fields = filter.fields, .keep = on_own_fields(filter.keep), .text = filter.text};
   return std::move(plan.scan);
 }
 

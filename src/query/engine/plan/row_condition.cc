@@ -106,20 +106,16 @@ void describe_opposite(RowCondition opposite, RowCondition& condition) {
 
 // --- where
 
-class ExpressionMatcher final : public SearchMatcher {
- public:
-  explicit ExpressionMatcher(ExpressionPtr condition) : condition_(std::move(condition)) {}
-
-  void filter(const event::EventBatch& batch, RowMask& mask) const override {
-    const event::ColumnPtr values = condition_->evaluate(batch);
-    keep_present(*values, mask);
-    if (values->kind() == event::Kind::kBool) return keep_bits(values->bool_values(), 0xff, mask);
-    mask.filter([&](std::size_t row) { return truth(values->view(row)) == true; });
-  }
-
- private:
-  ExpressionPtr condition_;
-};
+SearchMatcherPtr expression_matcher(ExpressionPtr condition) {
+  return matcher_of(
+      [condition = std::move(condition)](const event::EventBatch& batch, RowMask& mask) {
+        const event::ColumnPtr values = condition->evaluate(batch);
+        keep_present(*values, mask);
+        if (values->kind() == event::Kind::kBool)
+          return keep_bits(values->bool_values(), 0xff, mask);
+        mask.filter([&](std::size_t row) { return truth(values->view(row)) == true; });
+      });
+}
 
 // Of `field = literal` and `field IN (literals)`. Texts and numbers may equal each other in many
 // spellings, so nothing is known unless all literals are of the column's type.
@@ -220,7 +216,7 @@ std::optional<RowCondition> row_condition(const spl2::Expr& expr, std::int64_t n
   }
   Result<ExpressionPtr> compiled = compile(expr, now_ns);
   if (!compiled) return std::nullopt;
-  condition.test = std::make_shared<ExpressionMatcher>(std::move(*compiled));
+  condition.test = expression_matcher(std::move(*compiled));
   condition.expression = std::make_shared<spl2::Expr>(expr);
   condition.fields = stored_list(fields_of(expr));
   describe_values(expr, condition);

@@ -9,6 +9,7 @@
 #include "query/engine/plan/dedup_ahead.h"
 #include "query/engine/plan/matched_fields.h"
 #include "query/engine/plan/scan_filters.h"
+#include "query/engine/rows/from_function.h"
 #include "query/engine/transforms/first_of_keys.h"
 #include "query/engine/transforms/transforms.h"
 #include "query/execution/execution.h"
@@ -22,23 +23,6 @@ namespace {
 
 // Of more rows than these few are left out.
 constexpr std::uint64_t kLimitRowsMax = kBatchRows;
-
-class UnlessFiltered final : public Transform {
- public:
-  UnlessFiltered(TransformPtr filter, bool is_last)
-      : filter_(std::move(filter)), is_last_(is_last) {}
-
-  Result<event::EventBatch> apply(event::EventBatch batch) const override {
-    if (batch.find(kFilteredField) == nullptr) return filter_->apply(std::move(batch));
-    if (is_last_) batch.remove(kFilteredField);
-    return batch;
-  }
-  std::string_view command() const override { return filter_->command(); }
-
- private:
-  const TransformPtr filter_;
-  const bool is_last_;
-};
 
 // `level = error`: the pipeline looks at the rows to tell whether quotes were forgotten.
 bool compares_two_fields(const spl2::Expr& expr) {
@@ -257,7 +241,14 @@ void plan_store_shortcuts(Plan& plan, const FieldSet& needed, std::int64_t now_n
 }
 
 TransformPtr unless_filtered(TransformPtr filter, bool is_last) {
-  return std::make_shared<UnlessFiltered>(std::move(filter), is_last);
+  const std::string_view command = filter->command();
+  return make_transform(
+      command,
+      [filter = std::move(filter), is_last](event::EventBatch batch) -> Result<event::EventBatch> {
+        if (batch.find(kFilteredField) == nullptr) return filter->apply(std::move(batch));
+        if (is_last) batch.remove(kFilteredField);
+        return batch;
+      });
 }
 
 }  // namespace lynxdb::query

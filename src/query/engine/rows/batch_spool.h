@@ -9,19 +9,20 @@
 
 #include "data/event/event_batch.h"
 #include "query/execution/execution.h"
+#include "query/execution/operator.h"
 #include "query/execution/spill.h"
 
 namespace lynxdb::query {
 
 // First `add` everything, then `finish`, then `next` until it gives nothing. Belongs to one thread.
-class BatchSpool {
+class BatchSpool final : public Operator {
  public:
   BatchSpool(Execution& execution, std::string command);
 
   Result<> add(const event::EventBatch& batch);
   Result<> finish();
   // Gives memory and disk space back as it goes.
-  Result<std::optional<event::EventBatch>> next();
+  Result<std::optional<event::EventBatch>> next() override;
 
   // Drops batches from the front while at least `rows` rows stay; does nothing once it spilled.
   void drop_front(std::uint64_t rows);

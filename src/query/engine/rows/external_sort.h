@@ -11,6 +11,7 @@
 #include "query/engine/rows/missing_cells.h"
 #include "query/engine/rows/run_merge.h"
 #include "query/execution/execution.h"
+#include "query/execution/operator.h"
 #include "query/execution/spill.h"
 #include "query/sort/sort_keys.h"
 
@@ -19,7 +20,7 @@ namespace lynxdb::query {
 // First `add` all rows, then `finish`, then `next` until it gives nothing. Belongs to one thread.
 // Buffered rows are taken from the execution's memory; while merging, one block per run (of at
 // most kFanIn runs) is held beside it. Errors name the command.
-class ExternalSort {
+class ExternalSort final : public Operator {
  public:
   // `share`: buffers at most 1/share of the query's memory, to leave room for its caller's tables.
   ExternalSort(std::vector<spl2::SortKey> keys, Execution& execution, std::string command,
@@ -29,7 +30,7 @@ class ExternalSort {
   Result<> add(const event::EventBatch& batch);
   Result<> finish();
   // Batches are numbered 0, 1, 2...
-  Result<std::optional<event::EventBatch>> next();
+  Result<std::optional<event::EventBatch>> next() override;
 
   bool empty() const { return rows_added_ == 0; }
 

@@ -22,4 +22,10 @@ inline void set_ordinals(event::EventBatch& batch, const std::string& field, std
   batch.set(field, event::Column::ints(std::move(numbers)));
 }
 
+// The same from `next`, which then follows the last of them.
+inline void number_rows(event::EventBatch& batch, const std::string& field, std::int64_t& next) {
+  set_ordinals(batch, field, next);
+  next += static_cast<std::int64_t>(batch.rows());
+}
+
 }  // namespace lynxdb::query

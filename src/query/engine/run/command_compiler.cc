@@ -63,34 +63,12 @@ struct ToTransform {
 struct ToStage {
   const CompileContext& context;
 
-  template <typename T>
-  Result<StagePtr> operator()(const T&) const {
+  Result<StagePtr> operator()(const auto& command) const {
+    if constexpr (requires { make_stage(command, context); }) return make_stage(command, context);
     return StagePtr();
-  }
-  Result<StagePtr> operator()(const spl2::StatsCommand& command) const {
-    return make_stage(command, context);
-  }
-  Result<StagePtr> operator()(const spl2::TimechartCommand& command) const {
-    return make_stage(command, context);
-  }
-  Result<StagePtr> operator()(const spl2::PatternsCommand& command) const {
-    return make_stage(command, context);
-  }
-  Result<StagePtr> operator()(const spl2::FacetsCommand& command) const {
-    return make_stage(command, context);
   }
   Result<StagePtr> operator()(const spl2::DescriptorCommand& command) const {
     return descriptor_of(command).build_stage(context);
-  }
-  Result<StagePtr> operator()(const spl2::TopCommand& command) const {
-    return make_stage(command, context);
-  }
-};
-
-class NoRows final : public Operator {
- public:
-  Result<std::optional<event::EventBatch>> next() override {
-    return std::optional<event::EventBatch>();
   }
 };
 
@@ -104,15 +82,15 @@ struct Check {
   }
   Result<> operator()(const spl2::DescriptorCommand& command) const {
     if (command.descriptor->traits().input != spl2::Traits::Input::kManyRows) return {};
-    TRY(descriptor_of(command).build_operator(std::make_unique<NoRows>(), context, execution));
+    TRY(descriptor_of(command).build_operator(make_multisearch({}, execution), context, execution));
     return {};
   }
   Result<> operator()(const spl2::EventstatsCommand& command) const {
-    TRY(make_eventstats(std::make_unique<NoRows>(), command, context, execution));
+    TRY(make_eventstats(make_multisearch({}, execution), command, context, execution));
     return {};
   }
   Result<> operator()(const spl2::StreamstatsCommand& command) const {
-    TRY(make_streamstats(std::make_unique<NoRows>(), command, context, execution));
+    TRY(make_streamstats(make_multisearch({}, execution), command, context, execution));
     return {};
   }
 };

@@ -480,7 +480,7 @@ class LongSpotlight : public Spotlight {
       for (std::size_t row = 0; row < batch->rows(); ++row) {
         std::string text;
         for (const char* name : {"kind", "service", "time", "until", "value"}) {
-          const event::ValueView value = read_cell(*batch, name, row);
+          const event::ValueView value = batch->cell(name, row);
           if (value.type() == event::Type::kTimestamp)
             text += fmt::format(" {}", (value.as_int() + kHourNs / 2) / kHourNs);
           else if (!value.is_null())

@@ -8,6 +8,7 @@
 
 #include "platform/base/suggest.h"
 #include "query/engine/operators/operators.h"
+#include "query/engine/rows/from_function.h"
 #include "query/engine/transforms/field_names.h"
 #include "query/execution/allocation_meter.h"
 #include "query/expression/nodes/field.h"
@@ -103,58 +104,30 @@ class LookupTransform final : public Transform {
   std::vector<lookups::MatchedField> fields_;
 };
 
-class IplocationTransform final : public Transform {
- public:
-  IplocationTransform(spl2::IplocationCommand command,
-                      std::shared_ptr<const lookups::GeoDatabase> database, Execution& execution)
-      : command_(std::move(command)), database_(std::move(database)), execution_(execution) {}
-
-  Result<event::EventBatch> apply(event::EventBatch batch) const override {
-    TRY(database_->locate(command_, execution_.memory, batch));
-    return batch;
-  }
-  std::string_view command() const override { return "iplocation"; }
-
- private:
-  const spl2::IplocationCommand command_;
-  const std::shared_ptr<const lookups::GeoDatabase> database_;
-  Execution& execution_;
-};
-
 // Holds one block at a time.
-class TableRows final : public Operator {
- public:
-  TableRows(lookups::TablePtr table, const FieldSet& needed, std::uint64_t skipped,
-            Execution& execution)
-      : table_(std::move(table)), skipped_(skipped), execution_(execution) {
-    for (const std::size_t column : table_->all_columns())
-      if (needed.may_read(table_->columns()[column])) columns_.push_back(column);
-  }
-
-  Result<std::optional<event::EventBatch>> next() override {
-    while (row_ == block_.rows()) {
-      if (blocks_read_ == table_->blocks()) return std::optional<event::EventBatch>();
-      TRY(execution_.cancellation.check());
-      block_ = TRY(unmetered([&] { return table_->read(blocks_read_++, columns_); }));
-      row_ = std::min<std::uint64_t>(skipped_, block_.rows());
-      skipped_ -= row_;
+OperatorPtr table_rows(const lookups::TablePtr& table, const FieldSet& needed,
+                       std::uint64_t skipped, Execution& execution) {
+  std::vector<std::size_t> columns;
+  for (const std::size_t column : table->all_columns())
+    if (needed.may_read(table->columns()[column])) columns.push_back(column);
+  std::size_t blocks_read = 0;
+  event::EventBatch block;
+  std::size_t row = 0;
+  std::uint64_t sequence = 0;
+  return make_operator([=, &execution]() mutable -> NextBatch {
+    while (row == block.rows()) {
+      if (blocks_read == table->blocks()) return std::nullopt;
+      TRY(execution.cancellation.check());
+      block = TRY(unmetered([&] { return table->read(blocks_read++, columns); }));
+      row = std::min<std::uint64_t>(skipped, block.rows());
+      skipped -= row;
     }
-    event::EventBatch rows = block_.slice(row_, std::min(kBatchRows, block_.rows() - row_));
-    row_ += rows.rows();
-    rows.set_sequence(sequence_++);
-    return std::optional(std::move(rows));
-  }
-
- private:
-  const lookups::TablePtr table_;
-  std::uint64_t skipped_;
-  Execution& execution_;
-  std::vector<std::size_t> columns_;
-  std::size_t blocks_read_ = 0;
-  event::EventBatch block_;
-  std::size_t row_ = 0;
-  std::uint64_t sequence_ = 0;
-};
+    event::EventBatch rows = block.slice(row, std::min(kBatchRows, block.rows() - row));
+    row += rows.rows();
+    rows.set_sequence(sequence++);
+    return rows;
+  });
+}
 
 Error not_available_here(std::string_view command) {
   return {ErrorCode::kInvalidArgument, fmt::format("{} is not available here", command)};
@@ -238,15 +211,18 @@ Result<TransformPtr> LookupSession::compile(const spl2::IplocationCommand& comma
   if (tables_ == nullptr) return not_available_here("iplocation");
   const MeterScope suspended(nullptr);  // The database is shared.
   if (geo_ == nullptr) geo_ = TRY(lookups::GeoDatabase::open(TRY(tables_->geoip_file())));
-  return TransformPtr(std::make_shared<IplocationTransform>(command, geo_, execution_));
+  return make_transform("iplocation",
+                        [command, database = geo_, &memory = execution_.memory](
+                            event::EventBatch batch) -> Result<event::EventBatch> {
+                          TRY(database->locate(command, memory, batch));
+                          return batch;
+                        });
 }
 
 Result<OperatorPtr> LookupSession::read(const spl2::InputLookupCommand& command,
                                         const FieldSet& needed, spl2::Span span) {
-  lookups::TablePtr table = TRY(find_table(command.table, ""));
-  if (table != nullptr)
-    return OperatorPtr(
-        std::make_unique<TableRows>(std::move(table), needed, command.start, execution_));
+  const lookups::TablePtr table = TRY(find_table(command.table, ""));
+  if (table != nullptr) return table_rows(table, needed, command.start, execution_);
   const Error error = missing_table(command.table, span);
   if (command.strict) return error;
   execution_.hints.add(error.message + (error.suggestion.empty()

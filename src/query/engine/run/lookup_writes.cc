@@ -6,43 +6,16 @@
 #include "query/engine/commands/view_commands.h"
 #include "query/engine/operators/operators.h"
 #include "query/engine/rows/batch_store.h"
+#include "query/engine/rows/from_function.h"
 #include "query/engine/run/lookup_session.h"
 #include "query/execution/allocation_meter.h"
 
 namespace lynxdb::query {
 namespace {
 
-class StoredRows final : public Operator {
- public:
-  explicit StoredRows(std::shared_ptr<BatchStore> store)
-      : rows_(BatchStore::open(std::move(store))) {}
-  Result<std::optional<event::EventBatch>> next() override { return rows_->next(); }
-
- private:
-  const SourcePtr rows_;
-};
-
-// Counts the rows that pass and collects their columns.
-class WatchedRows final : public Operator {
- public:
-  WatchedRows(Operator& input, std::string key_field, lookups::WrittenRows& seen)
-      : input_(input), key_field_(std::move(key_field)), seen_(seen) {}
-
-  Result<std::optional<event::EventBatch>> next() override {
-    std::optional<event::EventBatch> batch = TRY(input_.next());
-    if (!batch) return batch;
-    seen_.count += batch->rows();
-    // Beyond the limit it only matters that there are too many.
-    if (seen_.columns.size() <= lookups::kColumnsMax)
-      lookups::add_column_names(*batch, seen_.columns, key_field_);
-    return batch;
-  }
-
- private:
-  Operator& input_;
-  const std::string key_field_;
-  lookups::WrittenRows& seen_;
-};
+OperatorPtr stored_rows(std::shared_ptr<BatchStore> store) {
+  return make_operator([rows = BatchStore::open(std::move(store))] { return rows->next(); });
+}
 
 // It leaves most of the memory to the commands around it and to the write itself.
 Result<std::shared_ptr<BatchStore>> hold_rows(Operator& rows, Execution& execution) {
@@ -69,8 +42,17 @@ Result<OperatorPtr> LookupSession::write(const spl2::Command& command, OperatorP
   const auto* output = std::get_if<spl2::OutputLookupCommand>(&command.node);
   const std::string key_field = output != nullptr ? output->key_field : "";
   lookups::WrittenRows rows;
-  WatchedRows watched(*input, key_field, rows);
-  const std::shared_ptr<BatchStore> store = TRY(hold_rows(watched, execution_));
+  // Counts the rows that pass and collects their columns.
+  const OperatorPtr watched = make_operator([&]() -> NextBatch {
+    std::optional<event::EventBatch> batch = TRY(input->next());
+    if (!batch) return batch;
+    rows.count += batch->rows();
+    // Beyond the limit it only matters that there are too many.
+    if (rows.columns.size() <= lookups::kColumnsMax)
+      lookups::add_column_names(*batch, rows.columns, key_field);
+    return batch;
+  });
+  const std::shared_ptr<BatchStore> store = TRY(hold_rows(*watched, execution_));
   if (columns) {
     rows.columns = *columns;
     std::erase_if(rows.columns, [&](const std::string& name) {
@@ -79,7 +61,7 @@ Result<OperatorPtr> LookupSession::write(const spl2::Command& command, OperatorP
   }
   rows.open = [store] { return BatchStore::open(store); };
   writes_.push_back({command, std::move(rows)});
-  return OperatorPtr(std::make_unique<StoredRows>(store));
+  return stored_rows(store);
 }
 
 OperatorPtr LookupSession::commit_before(OperatorPtr rows) {
@@ -88,7 +70,7 @@ OperatorPtr LookupSession::commit_before(OperatorPtr rows) {
     std::shared_ptr<BatchStore> result = TRY(hold_rows(**all, execution_));
     all->reset();
     TRY(commit());
-    return OperatorPtr(std::make_unique<StoredRows>(std::move(result)));
+    return stored_rows(std::move(result));
   };
   return make_deferred(open, execution_);
 }

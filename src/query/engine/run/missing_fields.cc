@@ -13,6 +13,7 @@
 #include "data/event/attached_fields.h"
 #include "platform/base/suggest.h"
 #include "query/engine/plan/field_usage.h"
+#include "query/engine/rows/from_function.h"
 #include "query/engine/run/usual_names.h"
 #include "query/expression/nodes/field.h"
 #include "query/spl2/descriptor.h"
@@ -36,21 +37,6 @@ struct MissingFields::Read {
   std::string name;
   std::vector<std::string> stored;  // Where its values may come from.
   std::atomic<bool> exists{false};
-};
-
-class MissingFields::Watch final : public Transform {
- public:
-  explicit Watch(std::vector<std::shared_ptr<Read>> reads) : reads_(std::move(reads)) {}
-
-  Result<event::EventBatch> apply(event::EventBatch batch) const override {
-    for (const auto& read : reads_)
-      if (!read->exists.load(std::memory_order_relaxed) && has_value_in(batch, read->stored))
-        read->exists.store(true, std::memory_order_relaxed);
-    return batch;
-  }
-
- private:
-  const std::vector<std::shared_ptr<Read>> reads_;
 };
 
 namespace {
@@ -228,7 +214,13 @@ MissingFields::MissingFields(const spl2::Pipeline& pipeline, Shape before, const
 }
 
 TransformPtr MissingFields::watch() const {
-  return reads_.empty() ? nullptr : std::make_shared<Watch>(reads_);
+  if (reads_.empty()) return nullptr;
+  return make_transform([reads = reads_](event::EventBatch batch) {
+    for (const auto& read : reads)
+      if (!read->exists.load(std::memory_order_relaxed) && has_value_in(batch, read->stored))
+        read->exists.store(true, std::memory_order_relaxed);
+    return batch;
+  });
 }
 
 std::set<std::string> MissingFields::names() const {

@@ -49,7 +49,6 @@ class MissingFields {
 
  private:
   struct Read;
-  class Watch;
 
   std::vector<std::shared_ptr<Read>> reads_;
   std::set<std::string> made_;  // By the commands that read them.

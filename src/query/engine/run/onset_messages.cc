@@ -80,7 +80,7 @@ Result<std::map<std::string, Suspect>> count_around(const spl2::PatternsCommand&
   reading.commands.push_back({std::move(counting), "patterns"});
   std::map<std::string, Suspect> all;
   TRY(for_each_read_row(parts, reading, [&](const EventBatch& batch, std::size_t row) -> Result<> {
-    const auto cell = [&](std::string_view name) { return read_cell(batch, name, row); };
+    const auto cell = [&](std::string_view name) { return batch.cell(name, row); };
     if (cell("_period").is_null()) return {};
     const auto period = static_cast<std::size_t>(event::text(cell("_period")).front() - '0');
     const std::string pattern(cell("pattern").as_string());
@@ -192,7 +192,7 @@ Result<> read_occurrences(const spl2::PatternsCommand& command, const Rereading&
   reading = TRY(with_commands(std::move(reading),
                               fmt::format("| where {} | eval _inner = {}", condition, inner)));
   return for_each_read_row(parts, reading, [&](const EventBatch& batch, std::size_t row) {
-    const auto cell = [&](std::string_view name) { return read_cell(batch, name, row); };
+    const auto cell = [&](std::string_view name) { return batch.cell(name, row); };
     const auto field =
         std::ranges::find_if(fields, [&](const auto& name) { return !cell(name).is_null(); });
     if (field == fields.end()) return Result<>();

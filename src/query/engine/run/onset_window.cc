@@ -33,16 +33,17 @@ Result<> find_rise(const spl2::FacetsCommand& command, const Rereading& parts,
   const std::string text = fmt::format(
       "| eval _slot = floor((_time - {}) / {}) | stats count, min(_time) AS first by _slot",
       start_s, width_s);
-  TRY(for_each_read_row(
-      parts, TRY(with_commands(std::move(matching), text)),
-      [&](const event::EventBatch& batch, std::size_t row) -> Result<> {
-        const auto first = time_in(read_cell(batch, "first", row));
-        if (!first || *first < window.first_ns || *first > window.last_ns) return {};
-        const auto bucket = static_cast<std::size_t>((*first / kOnsetSecondNs - start_s) / width_s);
-        counts[bucket] += static_cast<double>(read_cell(batch, "count", row).as_int());
-        firsts[bucket] = std::min(firsts[bucket], *first);
-        return {};
-      }));
+  TRY(for_each_read_row(parts, TRY(with_commands(std::move(matching), text)),
+                        [&](const event::EventBatch& batch, std::size_t row) -> Result<> {
+                          const auto first = time_in(batch.cell("first", row));
+                          if (!first || *first < window.first_ns || *first > window.last_ns)
+                            return {};
+                          const auto bucket = static_cast<std::size_t>(
+                              (*first / kOnsetSecondNs - start_s) / width_s);
+                          counts[bucket] += static_cast<double>(batch.cell("count", row).as_int());
+                          firsts[bucket] = std::min(firsts[bucket], *first);
+                          return {};
+                        }));
   const std::int64_t since_s = std::max(window.onset_ns / kOnsetSecondNs, start_s);
   const std::optional<std::size_t> bucket =
       patterns::find_onset(counts, static_cast<std::size_t>((since_s - start_s) / width_s));
@@ -75,11 +76,6 @@ Result<> for_each_read_row(const Rereading& parts, const Reading& reading, const
   return {};
 }
 
-event::ValueView read_cell(const event::EventBatch& batch, std::string_view name, std::size_t row) {
-  const event::ColumnPtr* column = batch.find(name);
-  return column == nullptr ? event::ValueView() : (*column)->view(row);
-}
-
 std::string time_literal(std::int64_t ns) {
   std::string text = "\"";
   event::append_timestamp(ns, text);
@@ -100,9 +96,9 @@ Result<std::optional<OnsetWindow>> find_onset_window(const spl2::FacetsCommand& 
   TRY(for_each_read_row(parts, extent, [&](const event::EventBatch& batch, std::size_t row) {
     constexpr std::int64_t kTimeMax = INT64_MAX / 4 * 3;  // Leaves room for sums.
     window.first_ns =
-        std::clamp<std::int64_t>(time_in(read_cell(batch, "first", row)).value_or(0), 0, kTimeMax);
+        std::clamp<std::int64_t>(time_in(batch.cell("first", row)).value_or(0), 0, kTimeMax);
     window.last_ns =
-        std::clamp<std::int64_t>(time_in(read_cell(batch, "last", row)).value_or(0), 0, kTimeMax);
+        std::clamp<std::int64_t>(time_in(batch.cell("last", row)).value_or(0), 0, kTimeMax);
     return Result<>();
   }));
   if (window.first_ns >= window.last_ns)

@@ -30,8 +30,6 @@ Result<std::optional<OnsetWindow>> find_onset_window(const spl2::FacetsCommand& 
 Result<Reading> with_commands(Reading reading, const std::string& text);
 using OnReadRow = std::function<Result<>(const event::EventBatch&, std::size_t row)>;
 Result<> for_each_read_row(const Rereading& parts, const Reading& reading, const OnReadRow& take);
-// Null if the batch has no such field. Valid as long as the batch.
-event::ValueView read_cell(const event::EventBatch& batch, std::string_view name, std::size_t row);
 // As an SPL2 string.
 std::string time_literal(std::int64_t ns);
 

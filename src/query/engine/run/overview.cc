@@ -29,8 +29,8 @@ Result<> for_each_row_in(const Rereading& parts, Stretch range, const std::strin
 Result<Stretch> extent_in(const Rereading& parts, Stretch range, const std::string& commands) {
   TRY(for_each_row_in(parts, range, commands + "| stats min(_time) AS first, max(_time) AS last",
                       [&](const event::EventBatch& batch, std::size_t row) {
-                        if (const auto last = read_cell(batch, "last", row); !last.is_null())
-                          range = {read_cell(batch, "first", row).as_int(),
+                        if (const auto last = batch.cell("last", row); !last.is_null())
+                          range = {batch.cell("first", row).as_int(),
                                    shifted_time(last.as_int(), 1)};
                         return Result<>();
                       }));
@@ -76,7 +76,7 @@ Result<Timeline> counted_timeline(const Rereading& parts, Stretch range,
     return out_of_memory(parts.execution.memory, "spotlight");
   };
   const auto add = [&](const event::EventBatch& batch, std::size_t row) {
-    const auto number = [&](std::string_view name) { return read_cell(batch, name, row).as_int(); };
+    const auto number = [&](std::string_view name) { return batch.cell(name, row).as_int(); };
     const std::int64_t weight =
         number("events") * std::max<std::int64_t>(number("services"), 20) / room + 1;
     const std::int64_t from_ns = std::max(number(event::kTime), range.from_ns);
@@ -85,8 +85,8 @@ Result<Timeline> counted_timeline(const Rereading& parts, Stretch range,
     const std::int64_t before = number("upto") - count;
     for (std::int64_t i = weight - 1 - before % weight; i < count; i += weight) {
       columns[event::kTime].append_timestamp(from_ns + (to_ns - from_ns) / count * i);
-      columns["service"].append_string(event::text(read_cell(batch, "_owner", row)));
-      columns["level"].append_string(read_cell(batch, "_grade", row).as_string());
+      columns["service"].append_string(event::text(batch.cell("_owner", row)));
+      columns["level"].append_string(batch.cell("_grade", row).as_string());
       columns[kWeightField].append_int(weight);
     }
     return columns[event::kTime].size() < kBatchRows ? Result<>() : add_columns();

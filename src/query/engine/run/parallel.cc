@@ -7,6 +7,7 @@
 
 #include "platform/base/mutex.h"
 #include "platform/base/signal_stack.h"
+#include "query/engine/rows/from_function.h"
 #include "query/engine/rows/pieces.h"
 #include "query/execution/allocation_meter.h"
 #include "query/execution/cpu_turns.h"
@@ -256,71 +257,13 @@ class ParallelScan final : public Operator {
   std::vector<std::thread> workers_;
 };
 
-class OneAfterOther final : public Operator {
- public:
-  OneAfterOther(OperatorPtr first, OperatorPtr second)
-      : first_(std::move(first)), second_(std::move(second)) {}
-
-  Result<std::optional<EventBatch>> next() override {
-    while (first_ != nullptr)
-      if (!TRY(first_->next())) first_.reset();
-    return second_->next();
-  }
-
- private:
-  OperatorPtr first_;
-  const OperatorPtr second_;
-};
-
 // Runs the aggregation at the first pull, then hands out its rows.
-class AggregationOperator : public Operator {
- public:
-  AggregationOperator(StagePtr stage, Execution& execution)
-      : stage_(std::move(stage)), execution_(execution) {}
-
-  Result<std::optional<EventBatch>> next() final {
-    if (rows_ == nullptr) rows_ = stage_->finish(TRY(consume()), execution_);
-    TRY(execution_.cancellation.check());
-    return rows_->next();
-  }
-
- protected:
-  using Parts = AggregationParts;
-  virtual Result<Parts> consume() = 0;
-  std::shared_ptr<const AggregationSpec> spec() const { return stage_->spec(); }
-  Execution& execution() { return execution_; }
-
- private:
-  StagePtr stage_;
-  Execution& execution_;
-  OperatorPtr rows_;
-};
-
-class SerialAggregation final : public AggregationOperator {
- public:
-  SerialAggregation(OperatorPtr input, StagePtr stage, Execution& execution)
-      : AggregationOperator(std::move(stage), execution), input_(std::move(input)) {}
-
- private:
-  Result<Parts> consume() override {
-    Parts parts = make_parts(spec(), execution(), 1);
-    std::uint64_t sequence = 0;
-    while (std::optional<EventBatch> batch = TRY(input_->next())) {
-      TRY(execution().cancellation.check());
-      batch->set_sequence(sequence++);  // Operators may have dropped or split batches.
-      TRY(parts.front()->consume(*batch));
-    }
-    return parts;
-  }
-
-  OperatorPtr input_;
-};
-
-class ParallelAggregation final : public AggregationOperator {
+class ParallelAggregation final : public Operator {
  public:
   ParallelAggregation(SourcePtr source, std::vector<TransformPtr> transforms, StagePtr stage,
                       Execution& execution, RemoteGroups* remote)
-      : AggregationOperator(std::move(stage), execution),
+      : stage_(std::move(stage)),
+        execution_(execution),
         source_(std::move(source)),
         transforms_(std::move(transforms)),
         remote_(remote) {}
@@ -328,19 +271,29 @@ class ParallelAggregation final : public AggregationOperator {
   ParallelAggregation(const ParallelAggregation&) = delete;
   ParallelAggregation& operator=(const ParallelAggregation&) = delete;
 
+  NextBatch next() override {
+    if (rows_ == nullptr) rows_ = stage_->finish(TRY(consume()), execution_);
+    TRY(execution_.cancellation.check());
+    return rows_->next();
+  }
+
  private:
-  Result<Parts> consume() override {
-    Parts parts = TRY(aggregate_rows(*source_, transforms_, spec(), execution()));
+  Result<AggregationParts> consume() {
+    AggregationParts parts = TRY(aggregate_rows(*source_, transforms_, stage_->spec(), execution_));
     if (remote_ == nullptr) return parts;
     const auto aggregate = [this, meter = AllocationMeter::current()](Source& rows) {
       const MeterScope metered(meter);
-      return aggregate_rows(rows, transforms_, spec(), execution());
+      return aggregate_rows(rows, transforms_, stage_->spec(), execution_);
     };
     const MeterScope suspended(nullptr);  // It fills the result cache.
-    for (auto& part : TRY(remote_->collect(spec(), aggregate))) parts.push_back(std::move(part));
+    for (auto& part : TRY(remote_->collect(stage_->spec(), aggregate)))
+      parts.push_back(std::move(part));
     return parts;
   }
 
+  StagePtr stage_;
+  Execution& execution_;
+  OperatorPtr rows_;
   SourcePtr source_;
   std::vector<TransformPtr> transforms_;
   RemoteGroups* remote_;
@@ -367,7 +320,12 @@ OperatorPtr make_parallel_scan(SourcePtr source, std::vector<TransformPtr> trans
 }
 
 OperatorPtr make_after(OperatorPtr first, OperatorPtr second) {
-  return std::make_unique<OneAfterOther>(std::move(first), std::move(second));
+  return make_operator(
+      [first = std::move(first), second = std::move(second)]() mutable -> NextBatch {
+        while (first != nullptr)
+          if (!TRY(first->next())) first.reset();
+        return second->next();
+      });
 }
 
 Result<AggregationParts> aggregate_rows(Source& source, const std::vector<TransformPtr>& transforms,
@@ -406,7 +364,18 @@ OperatorPtr make_parallel_aggregation(SourcePtr source, std::vector<TransformPtr
 }
 
 OperatorPtr make_aggregation(OperatorPtr input, StagePtr stage, Execution& execution) {
-  return std::make_unique<SerialAggregation>(std::move(input), std::move(stage), execution);
+  return make_lazy(
+      execution,
+      [input = std::move(input), stage = std::move(stage), &execution]() -> Result<OperatorPtr> {
+        AggregationParts parts = make_parts(stage->spec(), execution, 1);
+        std::uint64_t sequence = 0;
+        while (std::optional<EventBatch> batch = TRY(input->next())) {
+          TRY(execution.cancellation.check());
+          batch->set_sequence(sequence++);  // Operators may have dropped or split batches.
+          TRY(parts.front()->consume(*batch));
+        }
+        return stage->finish(std::move(parts), execution);
+      });
 }
 
 }  // namespace lynxdb::query

@@ -179,24 +179,14 @@ class DamagedSource final : public Source {
   std::atomic<bool> stopped_{false};
 };
 
-class NoAggregates final : public AggregatingStage {
- public:
-  std::shared_ptr<const AggregationSpec> spec() const override {
-    return std::make_shared<AggregationSpec>();
-  }
-  OperatorPtr finish(std::vector<std::unique_ptr<PartialAggregation>> /*parts*/,
-                     Execution& /*execution*/) const override {
-    return nullptr;
-  }
-};
-
 // For cases in which one worker waits for another.
 class SeveralWorkers : public Parallel {};
 
 TEST_P(SeveralWorkers, TheFirstFailureIsTheOneReported) {
   for (int attempt = 0; attempt < 20; ++attempt) {
-    const auto rows = make_parallel_aggregation(std::make_shared<DamagedSource>(), {},
-                                                std::make_shared<NoAggregates>(), execution_);
+    const auto rows = make_parallel_aggregation(
+        std::make_shared<DamagedSource>(), {},
+        std::make_shared<AggregatingStage>(AggregationSpec(), merge_aggregation), execution_);
     const Result<std::optional<EventBatch>> batch = rows->next();
     ASSERT_FALSE(batch);
     EXPECT_EQ(batch.error().message, "damaged");

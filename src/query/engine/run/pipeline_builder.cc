@@ -14,6 +14,7 @@
 #include "query/engine/plan/dedup_ahead.h"
 #include "query/engine/plan/store_shortcuts.h"
 #include "query/engine/plan/view_states.h"
+#include "query/engine/rows/from_function.h"
 #include "query/engine/run/command_compiler.h"
 #include "query/engine/run/lookup_session.h"
 #include "query/engine/run/onset_window.h"
@@ -63,20 +64,6 @@ class TimeRangeSource final : public Source {
   SourcePtr source_;
   TransformPtr range_;
   bool keeps_mark_;
-};
-
-// Counts the rows that workers feed to an aggregation.
-class InputCounter final : public Transform {
- public:
-  explicit InputCounter(StepCountersPtr counters) : counters_(std::move(counters)) {}
-
-  Result<EventBatch> apply(EventBatch batch) const override {
-    counters_->rows_in += batch.rows();
-    return batch;
-  }
-
- private:
-  StepCountersPtr counters_;
 };
 
 // Workers stop where whole events are built.
@@ -429,7 +416,11 @@ OperatorPtr PipelineBuilder::aggregate(const Plan& plan, std::size_t place, Open
   if (watch != nullptr) shard.transforms.push_back(watch);
   const StepCountersPtr counters =
       step(command, place == plan.transforms ? "shard + coordinator" : "coordinator");
-  shard.transforms.push_back(std::make_shared<InputCounter>(counters));
+  // Counts the rows that workers feed to the aggregation.
+  shard.transforms.push_back(make_transform([counters](EventBatch batch) {
+    counters->rows_in += batch.rows();
+    return batch;
+  }));
   shard.steps.push_back(counters);
   if (shard.remote != nullptr)
     shard.remote->count_steps_with(std::bind_front(add_step_rows, shard.steps));

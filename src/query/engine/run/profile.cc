@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <utility>
+#include "query/engine/rows/from_function.h"
 
 namespace lynxdb::query {
 namespace {
@@ -22,42 +23,6 @@ class Stopwatch {
  private:
   StepCounters& counters_;
   const std::chrono::steady_clock::time_point start_ = std::chrono::steady_clock::now();
-};
-
-class ProfiledTransform final : public Transform {
- public:
-  ProfiledTransform(TransformPtr transform, StepCountersPtr counters)
-      : transform_(std::move(transform)), counters_(std::move(counters)) {}
-
-  Result<EventBatch> apply(EventBatch batch) const override {
-    const Stopwatch watch(*counters_);
-    counters_->rows_in += batch.rows();
-    Result<EventBatch> result = transform_->apply(std::move(batch));
-    if (result) counters_->rows_out += result->rows();
-    return result;
-  }
-  std::string_view command() const override { return transform_->command(); }
-
- private:
-  TransformPtr transform_;
-  StepCountersPtr counters_;
-};
-
-class ProfiledOperator final : public Operator {
- public:
-  ProfiledOperator(OperatorPtr op, StepCountersPtr counters)
-      : op_(std::move(op)), counters_(std::move(counters)) {}
-
-  Result<std::optional<EventBatch>> next() override {
-    const Stopwatch watch(*counters_);
-    Result<std::optional<EventBatch>> result = op_->next();
-    if (result && *result) counters_->rows_out += (*result)->rows();
-    return result;
-  }
-
- private:
-  OperatorPtr op_;
-  StepCountersPtr counters_;
 };
 
 class ProfiledSource final : public Source {
@@ -93,11 +58,24 @@ StepProfile read_profile(const StepCounters& counters) {
 }  // namespace
 
 TransformPtr profiled(TransformPtr transform, StepCountersPtr counters) {
-  return std::make_shared<ProfiledTransform>(std::move(transform), std::move(counters));
+  const std::string_view command = transform->command();
+  return make_transform(command, [transform = std::move(transform),
+                                  counters = std::move(counters)](event::EventBatch batch) {
+    const Stopwatch watch(*counters);
+    counters->rows_in += batch.rows();
+    Result<EventBatch> result = transform->apply(std::move(batch));
+    if (result) counters->rows_out += result->rows();
+    return result;
+  });
 }
 
 OperatorPtr profiled(OperatorPtr op, StepCountersPtr counters) {
-  return std::make_unique<ProfiledOperator>(std::move(op), std::move(counters));
+  return make_operator([op = std::move(op), counters = std::move(counters)] {
+    const Stopwatch watch(*counters);
+    Result<std::optional<EventBatch>> result = op->next();
+    if (result && *result) counters->rows_out += (*result)->rows();
+    return result;
+  });
 }
 
 SourcePtr profiled(SourcePtr source, StepCountersPtr counters) {

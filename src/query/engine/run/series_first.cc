@@ -6,6 +6,7 @@
 
 #include "platform/base/shortcuts.h"
 #include "query/engine/plan/command_descriptor.h"
+#include "query/engine/rows/from_function.h"
 #include "query/engine/rows/lists.h"
 #include "query/expression/compile.h"
 #include "query/groups/keys/group_table_interner.h"
@@ -154,31 +155,6 @@ bool is_cheap(const spl2::Command& command) {
          !std::holds_alternative<spl2::RegexCommand>(command.node);
 }
 
-class SeriesFirst final : public Operator {
- public:
-  SeriesFirst(OperatorPtr ordinary, std::shared_ptr<const SeriesWatch> watch,
-              spl2::Command timechart, Rereading parts)
-      : rows_(std::move(ordinary)),
-        watch_(std::move(watch)),
-        timechart_(std::move(timechart)),
-        parts_(std::move(parts)) {}
-
-  Result<std::optional<event::EventBatch>> next() override {
-    Result<std::optional<event::EventBatch>> batch = rows_->next();
-    if (batch || watch_ == nullptr || !std::exchange(watch_, nullptr)->gave_up()) return batch;
-    rows_.reset();
-    TRY(parts_.execution.cancellation.check());
-    rows_ = TRY(open_twice(timechart_, parts_));
-    return rows_->next();
-  }
-
- private:
-  OperatorPtr rows_;
-  std::shared_ptr<const SeriesWatch> watch_;  // Null once it was asked.
-  const spl2::Command timechart_;
-  const Rereading parts_;
-};
-
 }  // namespace
 
 std::shared_ptr<const SeriesWatch> watch_series(const Plan& plan, std::int64_t now_ns) {
@@ -208,8 +184,16 @@ std::shared_ptr<const SeriesWatch> watch_series(const Plan& plan, std::int64_t n
 
 OperatorPtr with_series_first(OperatorPtr ordinary, std::shared_ptr<const SeriesWatch> watch,
                               spl2::Command timechart, Rereading parts) {
-  return std::make_unique<SeriesFirst>(std::move(ordinary), std::move(watch), std::move(timechart),
-                                       std::move(parts));
+  return make_operator([rows = std::move(ordinary), watch = std::move(watch),
+                        timechart = std::move(timechart),
+                        parts = std::move(parts)]() mutable -> NextBatch {
+    Result<std::optional<event::EventBatch>> batch = rows->next();
+    if (batch || watch == nullptr || !std::exchange(watch, nullptr)->gave_up()) return batch;
+    rows.reset();
+    TRY(parts.execution.cancellation.check());
+    rows = TRY(open_twice(timechart, parts));
+    return rows->next();
+  });
 }
 
 }  // namespace lynxdb::query

@@ -74,12 +74,12 @@ Result<std::vector<Stratum>> largest_strata(const Rereading& parts, const std::s
   others = 0;
   std::size_t key_bytes = 0;
   const auto add = [&](const event::EventBatch& batch, std::size_t row) {
-    const std::string key = event::text(read_cell(batch, "_stratum", row));
+    const std::string key = event::text(batch.cell("_stratum", row));
     Stratum each{spl2::to_text(spl2::Expr{.literal = key}),
-                 event::text(read_cell(batch, "_trouble", row)) == "1",
-                 read_cell(batch, "events", row).as_int() * weight,
-                 std::min(read_cell(batch, "services", row).as_int(), kSharesMax),
-                 event::text(read_cell(batch, "fine", row)) == "0"};
+                 event::text(batch.cell("_trouble", row)) == "1",
+                 batch.cell("events", row).as_int() * weight,
+                 std::min(batch.cell("services", row).as_int(), kSharesMax),
+                 event::text(batch.cell("fine", row)) == "0"};
     key_bytes += each.key.size();
     if (strata.size() < kStrataMax && key_bytes <= kKeysBytesMax && !key.empty())
       strata.push_back(std::move(each));
@@ -182,7 +182,7 @@ Result<std::int64_t> count_events(const Rereading& parts) {
   std::int64_t events = 0;
   TRY(for_each_read_row(parts, TRY(followed_by(parts, "| stats count")),
                         [&](const event::EventBatch& batch, std::size_t row) {
-                          events = read_cell(batch, "count", row).as_int();
+                          events = batch.cell("count", row).as_int();
                           return Result<>();
                         }));
   return events;

@@ -5,6 +5,7 @@
 #include <atomic>
 #include <utility>
 
+#include "query/engine/rows/from_function.h"
 #include "query/expression/nodes/field.h"
 
 namespace lynxdb::query {
@@ -15,32 +16,6 @@ struct UnquotedValues::Comparison {
   std::string right;
   std::atomic<bool> rows{false};
   std::atomic<bool> exists{false};
-};
-
-class UnquotedValues::Watch final : public Transform {
- public:
-  Watch(TransformPtr where, std::vector<std::shared_ptr<Comparison>> comparisons)
-      : where_(std::move(where)), comparisons_(std::move(comparisons)) {}
-
-  Result<event::EventBatch> apply(event::EventBatch batch) const override {
-    for (const auto& comparison : comparisons_) look(batch, *comparison);
-    return where_->apply(std::move(batch));
-  }
-
- private:
-  static void look(const event::EventBatch& batch, Comparison& comparison) {
-    if (batch.rows() == 0 || comparison.exists.load(std::memory_order_relaxed)) return;
-    comparison.rows.store(true, std::memory_order_relaxed);
-    const event::ColumnPtr column = resolve_field(batch, comparison.right);
-    for (std::size_t row = 0; row < batch.rows(); ++row) {
-      if (column->is_null(row)) continue;
-      comparison.exists.store(true, std::memory_order_relaxed);
-      return;
-    }
-  }
-
-  const TransformPtr where_;
-  const std::vector<std::shared_ptr<Comparison>> comparisons_;
 };
 
 void UnquotedValues::collect(const spl2::Expr& condition,
@@ -67,7 +42,17 @@ TransformPtr UnquotedValues::watch(const spl2::Command& command, TransformPtr wh
   collect(*node->expr, comparisons);
   if (comparisons.empty()) return where;
   comparisons_.insert(comparisons_.end(), comparisons.begin(), comparisons.end());
-  return std::make_shared<Watch>(std::move(where), std::move(comparisons));
+  return make_transform([where = std::move(where), comparisons](event::EventBatch batch) {
+    for (const auto& comparison : comparisons) {
+      if (batch.rows() == 0 || comparison->exists.load(std::memory_order_relaxed)) continue;
+      comparison->rows.store(true, std::memory_order_relaxed);
+      const event::ColumnPtr column = resolve_field(batch, comparison->right);
+      std::size_t row = 0;
+      while (row < batch.rows() && column->is_null(row)) ++row;
+      if (row < batch.rows()) comparison->exists.store(true, std::memory_order_relaxed);
+    }
+    return where->apply(std::move(batch));
+  });
 }
 
 std::vector<std::string> UnquotedValues::hints() const {

@@ -24,7 +24,6 @@ class UnquotedValues {
 
  private:
   struct Comparison;
-  class Watch;
 
   static void collect(const spl2::Expr& condition,
                       std::vector<std::shared_ptr<Comparison>>& comparisons);

@@ -4,6 +4,8 @@
 #include <memory>
 #include <vector>
 
+#include <functional>
+#include <utility>
 #include "platform/base/result.h"
 #include "query/engine/operators/operators.h"
 #include "query/execution/execution.h"
@@ -18,10 +20,21 @@ namespace lynxdb::query {
 // shards), `finish` turns the merged groups into the command's rows. Immutable.
 class AggregatingStage {
  public:
-  virtual ~AggregatingStage() = default;
-  virtual std::shared_ptr<const AggregationSpec> spec() const = 0;
-  virtual OperatorPtr finish(std::vector<std::unique_ptr<PartialAggregation>> parts,
-                             Execution& execution) const = 0;
+  using Spec = std::shared_ptr<const AggregationSpec>;
+  using Finish = std::function<OperatorPtr(const Spec&, AggregationParts, Execution&)>;
+
+  AggregatingStage(AggregationSpec spec, Finish finish)
+      : spec_(std::make_shared<const AggregationSpec>(std::move(spec))),
+        finish_(std::move(finish)) {}
+
+  const Spec& spec() const { return spec_; }
+  OperatorPtr finish(AggregationParts parts, Execution& execution) const {
+    return finish_(spec_, std::move(parts), execution);
+  }
+
+ private:
+  const Spec spec_;
+  const Finish finish_;
 };
 
 using StagePtr = std::shared_ptr<const AggregatingStage>;

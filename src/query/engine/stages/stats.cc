@@ -4,43 +4,25 @@
 #include "query/groups/compile_spec.h"
 
 namespace lynxdb::query {
-namespace {
-
-class StatsStage final : public AggregatingStage {
- public:
-  explicit StatsStage(AggregationSpec spec, FinishRows finish = nullptr)
-      : spec_(std::make_shared<const AggregationSpec>(std::move(spec))),
-        finish_(std::move(finish)) {}
-
-  std::shared_ptr<const AggregationSpec> spec() const override { return spec_; }
-  OperatorPtr finish(std::vector<std::unique_ptr<PartialAggregation>> parts,
-                     Execution& execution) const override {
-    auto rows =
-        std::make_shared<OperatorPtr>(merge_aggregation(spec_, std::move(parts), execution));
-    if (!finish_) return std::move(*rows);
-    return make_deferred(
-        [rows, finish = finish_, &execution] {
-          return finish([&] { return std::move(*rows); }, execution);
-        },
-        execution);
-  }
-
- private:
-  std::shared_ptr<const AggregationSpec> spec_;
-  FinishRows finish_;
-};
-
-}  // namespace
 
 StagePtr make_finishing_stage(AggregationSpec spec, FinishRows finish) {
-  return std::make_shared<StatsStage>(std::move(spec), std::move(finish));
+  const auto finish_groups = [finish = std::move(finish)](const AggregatingStage::Spec& groups,
+                                                          AggregationParts parts,
+                                                          Execution& execution) {
+    auto rows =
+        std::make_shared<OperatorPtr>(merge_aggregation(groups, std::move(parts), execution));
+    return make_deferred(
+        [rows, finish, &execution] { return finish([&] { return std::move(*rows); }, execution); },
+        execution);
+  };
+  return std::make_shared<AggregatingStage>(std::move(spec), finish_groups);
 }
 
 Result<StagePtr> make_stage(const spl2::StatsCommand& command, const CompileContext& context) {
   AggregationSpec spec = TRY(compile_spec(command.aggregates, command.by, "stats", context));
   spec.first_rows = context.first_rows;
   spec.any_order = context.any_order;
-  return StagePtr(std::make_shared<StatsStage>(std::move(spec)));
+  return std::make_shared<AggregatingStage>(std::move(spec), merge_aggregation);
 }
 
 }  // namespace lynxdb::query

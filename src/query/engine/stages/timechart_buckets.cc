@@ -63,7 +63,7 @@ void BucketChoice::add_ends(Hints& hints) {
   for (const std::optional<std::int64_t>& end : {options_.from_ns, last}) {
     if (!end || *end <= 0) continue;
     const std::int64_t start = row_of(floor_time(*end, *options_.span, options_.zone));
-    if (options_.fills_range)
+    if (options_.command.fills_range)
       starts_.insert(start);
     else if (options_.hints_at_ends && options_.from_ns && last && !starts_.empty() &&
              (start < *starts_.begin() || start > *starts_.rbegin()))
@@ -74,8 +74,8 @@ void BucketChoice::add_ends(Hints& hints) {
 }
 
 Result<std::vector<std::int64_t>> BucketChoice::choose(Hints& hints) {
-  if (options_.fill) add_ends(hints);
-  if (options_.fill)
+  if (options_.command.fill) add_ends(hints);
+  if (options_.command.fill)
     TRY(fill());
   else
     rows_.assign(starts_.begin(), starts_.end());
@@ -93,10 +93,10 @@ Result<std::vector<std::int64_t>> BucketChoice::choose(Hints& hints) {
         from, to,
         gaps_ == 1 ? ""
                    : fmt::format(": all {} gaps of more than {:.0f} buckets", gaps_, empty_max_)));
-  } else if (options_.fill) {
+  } else if (options_.command.fill) {
     hint_at_stray(hints);
   }
-  if (!options_.keeps_partial)
+  if (!options_.command.keeps_partial)
     std::erase_if(rows_, [&](std::int64_t start) {
       return start < options_.from_ns.value_or(INT64_MIN) ||
              next_bucket(start, span(), options_.zone) > options_.to_ns.value_or(INT64_MAX);
@@ -127,7 +127,7 @@ std::int64_t BucketChoice::row_of(std::int64_t start) const {
 }
 
 bool BucketChoice::widen() {
-  if (options_.span_given) return false;
+  if (options_.command.span) return false;
   for (const WiderSpan& wider : kWiderSpans) {
     const std::int64_t ns = wider.seconds * event::kNsPerSecond;
     if (ns <= span().ns) continue;
@@ -147,9 +147,9 @@ Result<> BucketChoice::fill() {
   if (wider_.empty() && fill_gaps(apart)) return {};
   // Nights and weekends keep their rows if it is enough to leave out the years before a stray.
   const double astray = std::max(kFarApart, static_cast<double>(kAstrayNs) / length_ns(span()));
-  if (wider_.empty() && fill_gaps(astray) && (gaps_ <= kFarGapsMax || options_.span_given))
+  if (wider_.empty() && fill_gaps(astray) && (gaps_ <= kFarGapsMax || options_.command.span))
     return {};
-  if (options_.span_given)
+  if (options_.command.span)
     return Error{ErrorCode::kInvalidArgument,
                  fmt::format("timechart: more than {} buckets of {}", kBucketsMax, span().text),
                  "a larger span, a shorter time range, or cont=false to leave out empty buckets",

@@ -46,7 +46,7 @@ class TimechartRows final : public Operator {
         calls_(groups_->spec().calls),
         wide_(groups_->spec().keys.size() > 1),
         choice_(options_),
-        series_(options_.limit, options_.series, execution_) {}
+        series_(options_.command.limit, options_.series, execution_) {}
 
   Result<std::optional<EventBatch>> next() override {
     TRY(execution_.cancellation.check());
@@ -98,13 +98,14 @@ class TimechartRows final : public Operator {
       columns_ = 1;
       return {};
     }
-    const bool chosen = TRY(series_.choose(options_.use_other, options_.use_null, kColumnsMax));
+    const bool chosen =
+        TRY(series_.choose(options_.command.use_other, options_.command.use_null, kColumnsMax));
     columns_ = series_.names().size();
     if (!chosen || columns_ * calls_.size() > kColumnsMax)
       return Error{ErrorCode::kInvalidArgument,
                    fmt::format("timechart: more than {} columns", kColumnsMax),
                    "limit=N to keep the largest series, or format=long for rows instead of columns",
-                   options_.by_span};
+                   options_.command.by->span};
     for (const auto& call : calls_)
       for (const std::string& series : series_.names())
         names_.push_back(column_name(call.aggregate.output, shown_name(series), calls_.size()));
@@ -113,8 +114,8 @@ class TimechartRows final : public Operator {
 
   // A name that a real series has would hide that series.
   std::string shown_name(const std::string& series) const {
-    const std::string& name = series == "NULL"    ? options_.null_name
-                              : series == "OTHER" ? options_.other_name
+    const std::string& name = series == "NULL"    ? options_.command.null_name
+                              : series == "OTHER" ? options_.command.other_name
                                                   : series;
     return name.empty() || std::ranges::count(series_.names(), name) > 0 ? series : name;
   }
@@ -159,7 +160,7 @@ class TimechartRows final : public Operator {
       std::optional<std::uint32_t>& known = column_of_code[wide_ ? table.code(1, group) : 0];
       if (!known) known = column_of(table, group);
       const bool has_row =
-          row && (options_.keeps_partial || std::ranges::binary_search(buckets_, *row));
+          row && (options_.command.keeps_partial || std::ranges::binary_search(buckets_, *row));
       const std::uint32_t column = has_row ? *known : SeriesChoice::kDropped;
       if (column == SeriesChoice::kDropped) {
         buckets.append_null();

@@ -12,28 +12,16 @@
 namespace lynxdb::query {
 
 struct TimechartOptions {
+  spl2::TimechartCommand command;      // A span that it names stays as it is.
   std::optional<spl2::TimeSpan> span;  // Null: fitting_span() of the events.
-  bool span_given = false;             // By the user: it stays as it is.
   bool span_fitted = false;            // It was found from the events.
   event::TimeZone zone;
-  std::uint64_t limit = 10;
   std::optional<std::vector<std::string>> series;  // As in CompileContext.
-  bool use_other = true;
-  bool use_null = true;
-  std::string null_name = "NULL";
-  std::string other_name = "OTHER";
-  bool fill = true;
-  bool long_format = false;
-  std::uint64_t bins = 0;  // These four as in TimechartCommand.
-  std::int64_t span_min_ns = 0;
-  bool fills_range = false;
-  bool keeps_partial = true;
-  std::optional<std::int64_t> from_ns;  // The range that was searched.
+  std::optional<std::int64_t> from_ns;             // The range that was searched.
   std::optional<std::int64_t> to_ns;
   bool hints_at_ends = false;
   // Of the query's text, for errors.
   base::TextSpan command_span{};
-  base::TextSpan by_span{};
 };
 
 inline constexpr std::string_view kUntimedHint = "timechart leaves out rows without _time";

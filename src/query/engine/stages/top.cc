@@ -6,6 +6,7 @@
 #include <limits>
 #include <optional>
 
+#include <functional>
 #include "platform/base/shortcuts.h"
 #include "query/engine/operators/operators.h"
 #include "query/engine/rows/ordinal.h"
@@ -226,38 +227,22 @@ class TopOperator final : public Operator {
   bool ended_ = false;
 };
 
-class TopStage final : public AggregatingStage {
- public:
-  TopStage(AggregationSpec spec, spl2::TopCommand command)
-      : spec_(std::make_shared<const AggregationSpec>(std::move(spec))),
-        command_(std::move(command)) {}
-
-  std::shared_ptr<const AggregationSpec> spec() const override { return spec_; }
-  OperatorPtr finish(std::vector<std::unique_ptr<PartialAggregation>> parts,
-                     Execution& execution) const override {
-    return by_group(std::make_unique<TopOperator>(spec_, std::move(parts), command_, execution),
-                    execution);
-  }
-
- private:
+OperatorPtr top_rows_by_group(const spl2::TopCommand& command, const AggregatingStage::Spec& spec,
+                              AggregationParts parts, Execution& execution) {
+  OperatorPtr rows = std::make_unique<TopOperator>(spec, std::move(parts), command, execution);
+  if (command.by.empty()) return rows;
   // Groups ascending by what they print: only now is the type of each known.
-  OperatorPtr by_group(OperatorPtr rows, Execution& execution) const {
-    if (command_.by.empty()) return rows;
-    std::vector<spl2::SortKey> keys;
-    spl2::FieldsCommand without_ranks;
-    without_ranks.remove = true;
-    for (std::size_t k = 0; k < command_.by.size(); ++k) {
-      keys.push_back({command_.by[k], false, {}});
-      keys.push_back({rank_field(k), false, {}});
-      without_ranks.fields.push_back({rank_field(k), false, {}});
-    }
-    rows = make_sort(std::move(rows), std::move(keys), std::nullopt, execution);
-    return make_transform_operator(std::move(rows), {make_fields(without_ranks)}, execution);
+  std::vector<spl2::SortKey> keys;
+  spl2::FieldsCommand without_ranks;
+  without_ranks.remove = true;
+  for (std::size_t k = 0; k < command.by.size(); ++k) {
+    keys.push_back({command.by[k], false, {}});
+    keys.push_back({rank_field(k), false, {}});
+    without_ranks.fields.push_back({rank_field(k), false, {}});
   }
-
-  std::shared_ptr<const AggregationSpec> spec_;
-  spl2::TopCommand command_;
-};
+  rows = make_sort(std::move(rows), std::move(keys), std::nullopt, execution);
+  return make_transform_operator(std::move(rows), {make_fields(without_ranks)}, execution);
+}
 
 }  // namespace
 
@@ -285,7 +270,8 @@ Result<StagePtr> make_stage(const spl2::TopCommand& command, const CompileContex
   count.argument = std::make_shared<const spl2::Expr>();  // Counts what is not null.
   count.output = kOrdinalField;
   spec.calls.push_back({count, nullptr, true});
-  return StagePtr(std::make_shared<TopStage>(std::move(spec), command));
+  return std::make_shared<AggregatingStage>(std::move(spec),
+                                            std::bind_front(top_rows_by_group, command));
 }
 
 }  // namespace lynxdb::query

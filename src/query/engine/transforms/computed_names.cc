@@ -2,24 +2,21 @@
 #include <map>
 #include <utility>
 
+#include "query/engine/rows/from_function.h"
 #include "query/engine/transforms/transforms.h"
 #include "query/execution/expression_memory.h"
 #include "query/expression/nodes/columns.h"
 #include "query/spl2/syntax/globs.h"
 
 namespace lynxdb::query {
-namespace {
 
-class GlobRenameTransform final : public Transform {
- public:
-  explicit GlobRenameTransform(spl2::GlobRenameCommand command) : command_(std::move(command)) {}
-
-  Result<event::EventBatch> apply(event::EventBatch batch) const override {
+TransformPtr make_glob_rename(const spl2::GlobRenameCommand& command) {
+  return make_transform("rename", [command](event::EventBatch batch) {
     std::vector<event::Field> fields;
     std::map<std::string, std::size_t> places;
     for (event::Field field : batch.fields()) {
-      const auto segments = spl2::match_glob(command_.from, field.name);
-      std::string target = segments ? spl2::fill_glob(command_.to, *segments) : "";
+      const auto segments = spl2::match_glob(command.from, field.name);
+      std::string target = segments ? spl2::fill_glob(command.to, *segments) : "";
       const bool is_renamed = !target.empty();
       if (is_renamed) field.name = std::move(target);
       const auto [place, is_new] = places.try_emplace(field.name, fields.size());
@@ -35,53 +32,32 @@ class GlobRenameTransform final : public Transform {
     }
     batch.replace_fields(std::move(fields));
     return batch;
-  }
-  std::string_view command() const override { return "rename"; }
-
- private:
-  const spl2::GlobRenameCommand command_;
-};
-
-class SetFieldTransform final : public Transform {
- public:
-  SetFieldTransform(ExpressionPtr name, ExpressionPtr value)
-      : name_(std::move(name)), value_(std::move(value)) {}
-
-  Result<event::EventBatch> apply(event::EventBatch batch) const override {
-    const event::ColumnPtr names = name_->evaluate(batch);
-    const event::ColumnPtr values = value_->evaluate(batch);
-    std::map<std::string, std::vector<std::uint32_t>> rows_by_name;
-    for (std::uint32_t row = 0; row < batch.rows(); ++row) {
-      const event::ValueView name = names->view(row);
-      if (name.type() != event::Type::kList) rows_by_name[event::text(name)].push_back(row);
-    }
-    // Data must not replace built-in fields.
-    std::erase_if(rows_by_name,
-                  [](const auto& each) { return each.first.empty() || each.first.front() == '_'; });
-    if (!take_expression_memory(rows_by_name.size() * batch.rows() * sizeof(std::string_view)))
-      return event::EventBatch();
-    for (const auto& [name, rows] : rows_by_name) {
-      std::vector<std::uint8_t> choice(batch.rows(), 0);
-      for (const std::uint32_t row : rows) choice[row] = 1;
-      batch.set(name, choose(std::vector{batch.column_or_nulls(name), values}, choice));
-    }
-    return batch;
-  }
-  std::string_view command() const override { return "eval"; }
-
- private:
-  const ExpressionPtr name_;
-  const ExpressionPtr value_;
-};
-
-}  // namespace
-
-TransformPtr make_glob_rename(const spl2::GlobRenameCommand& command) {
-  return std::make_shared<GlobRenameTransform>(command);
+  });
 }
 
-TransformPtr make_set_field(ExpressionPtr name, ExpressionPtr value) {
-  return std::make_shared<SetFieldTransform>(std::move(name), std::move(value));
+TransformPtr make_set_field(ExpressionPtr target, ExpressionPtr value) {
+  return make_transform(
+      "eval", [target = std::move(target), value = std::move(value)](event::EventBatch batch) {
+        const event::ColumnPtr names = target->evaluate(batch);
+        const event::ColumnPtr values = value->evaluate(batch);
+        std::map<std::string, std::vector<std::uint32_t>> rows_by_name;
+        for (std::uint32_t row = 0; row < batch.rows(); ++row) {
+          const event::ValueView name = names->view(row);
+          if (name.type() != event::Type::kList) rows_by_name[event::text(name)].push_back(row);
+        }
+        // Data must not replace built-in fields.
+        std::erase_if(rows_by_name, [](const auto& each) {
+          return each.first.empty() || each.first.front() == '_';
+        });
+        if (!take_expression_memory(rows_by_name.size() * batch.rows() * sizeof(std::string_view)))
+          return event::EventBatch();
+        for (const auto& [name, rows] : rows_by_name) {
+          std::vector<std::uint8_t> choice(batch.rows(), 0);
+          for (const std::uint32_t row : rows) choice[row] = 1;
+          batch.set(name, choose(std::vector{batch.column_or_nulls(name), values}, choice));
+        }
+        return batch;
+      });
 }
 
 }  // namespace lynxdb::query

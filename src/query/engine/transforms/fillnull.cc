@@ -1,6 +1,6 @@
 #include <array>
-#include <utility>
 
+#include "query/engine/rows/from_function.h"
 #include "query/engine/transforms/fill_column.h"
 #include "query/engine/transforms/transforms.h"
 #include "query/expression/compile.h"
@@ -8,25 +8,6 @@
 #include "query/expression/nodes/field.h"
 
 namespace lynxdb::query {
-namespace {
-
-class FillnullTransform final : public Transform {
- public:
-  FillnullTransform(event::Value value, std::vector<std::string> fields)
-      : value_(std::move(value)), fields_(std::move(fields)) {}
-
-  Result<event::EventBatch> apply(event::EventBatch batch) const override {
-    for (const std::string& field : fields_)
-      batch.set(field, fill_nulls(resolve_field(batch, field), value_), true);
-    return batch;
-  }
-
- private:
-  event::Value value_;
-  std::vector<std::string> fields_;
-};
-
-}  // namespace
 
 event::ColumnPtr fill_nulls(const event::ColumnPtr& column, const event::Value& value) {
   const std::size_t nulls = column->null_count();
@@ -46,7 +27,12 @@ event::ColumnPtr fill_nulls(const event::ColumnPtr& column, const event::Value& 
 }
 
 TransformPtr make_fillnull(const spl2::FillnullCommand& command) {
-  return std::make_shared<FillnullTransform>(literal_value(command.value), command.fields);
+  return make_transform(
+      [value = literal_value(command.value), fields = command.fields](event::EventBatch batch) {
+        for (const std::string& field : fields)
+          batch.set(field, fill_nulls(resolve_field(batch, field), value), true);
+        return batch;
+      });
 }
 
 }  // namespace lynxdb::query

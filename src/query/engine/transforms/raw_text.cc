@@ -187,10 +187,6 @@ class RawTextMatcher final : public SearchMatcher, private ScalarCondition {
   bool text(std::string_view text) const override {
     return is_in(text) || (decodes_ && may_be_in_decoded(text) && is_in_decoded(text));
   }
-  bool number(event::ValueView number) const override { return text(event::text(number)); }
-  bool timestamp(std::int64_t ns) const override {
-    return text(event::text(event::ValueView::timestamp(ns)));
-  }
 
   WildcardPattern pattern_;
   TextTerm term_;

@@ -1,6 +1,7 @@
 // The command `regex`: rows whose field matches.
 #include <utility>
 
+#include "query/engine/rows/from_function.h"
 #include "query/engine/transforms/scalar_condition.h"
 #include "query/engine/transforms/transforms.h"
 #include "query/expression/nodes/field.h"
@@ -13,44 +14,26 @@ class RegexCondition final : public ScalarCondition {
  public:
   explicit RegexCondition(RegexPtr regex) : regex_(std::move(regex)) {}
   bool text(std::string_view text) const override { return regex_->matches(text); }
-  bool number(event::ValueView number) const override { return text(event::text(number)); }
-  bool timestamp(std::int64_t ns) const override {
-    return text(event::text(event::ValueView::timestamp(ns)));
-  }
 
  private:
   RegexPtr regex_;
 };
 
-class RegexTransform final : public Transform {
- public:
-  RegexTransform(std::string field, bool negated, RegexPtr regex)
-      : field_(std::move(field)), negated_(negated), condition_(std::move(regex)) {}
+}  // namespace
 
-  Result<event::EventBatch> apply(event::EventBatch batch) const override {
+Result<TransformPtr> make_regex(const spl2::RegexCommand& command) {
+  const RegexCondition condition(TRY(Regex::compile(command.regex)));
+  return make_transform([command, condition](event::EventBatch batch) {
     RowMask passing(batch.rows(), true);
-    keep_passing(*resolve_field(batch, field_), condition_, passing);
+    keep_passing(*resolve_field(batch, command.field), condition, passing);
     RowMask kept = passing;
-    if (negated_) {
+    if (command.negated) {
       kept = RowMask(batch.rows(), true);
       kept.subtract(passing);
     }
     if (kept.count() == batch.rows()) return batch;
     return batch.take(kept.selected());
-  }
-
- private:
-  std::string field_;
-  bool negated_;
-  RegexCondition condition_;
-};
-
-}  // namespace
-
-Result<TransformPtr> make_regex(const spl2::RegexCommand& command) {
-  RegexPtr regex = TRY(Regex::compile(command.regex));
-  return TransformPtr(
-      std::make_shared<RegexTransform>(command.field, command.negated, std::move(regex)));
+  });
 }
 
 }  // namespace lynxdb::query

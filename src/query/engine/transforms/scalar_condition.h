@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "data/event/column.h"
+#include "data/event/value.h"
 #include "query/engine/transforms/row_mask.h"
 #include "query/execution/int_range.h"
 #include "query/spl2/ast.h"
@@ -25,9 +26,11 @@ class ScalarCondition {
  public:
   virtual ~ScalarCondition() = default;
   virtual bool text(std::string_view text) const = 0;
-  // Int or float.
-  virtual bool number(event::ValueView number) const = 0;
-  virtual bool timestamp(std::int64_t ns) const = 0;
+  // Int or float. By default, these two ask about the value's text.
+  virtual bool number(event::ValueView number) const { return text(event::text(number)); }
+  virtual bool timestamp(std::int64_t ns) const {
+    return text(event::text(event::ValueView::timestamp(ns)));
+  }
   bool boolean(bool value) const { return text(value ? "true" : "false"); }
   bool scalar(event::ValueView value) const;
   // The ints for which the answer is yes, when they are a range.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "query/engine/rows/from_function.h"
 #include "query/engine/transforms/term_literals.h"
 #include "query/engine/transforms/transforms.h"
 #include "query/engine/transforms/written_forms.h"
@@ -14,21 +15,6 @@ namespace {
 constexpr std::size_t kLiteralsMax = 4;
 // Shorter parts of words are nearly everywhere.
 constexpr std::size_t kPartBytesMin = 3;
-
-class SearchTransform final : public Transform {
- public:
-  explicit SearchTransform(SearchMatcherPtr matcher) : matcher_(std::move(matcher)) {}
-
-  Result<event::EventBatch> apply(event::EventBatch batch) const override {
-    RowMask mask(batch.rows(), true);
-    matcher_->filter(batch, mask);
-    if (mask.count() == batch.rows()) return batch;
-    return batch.take(mask.selected());
-  }
-
- private:
-  SearchMatcherPtr matcher_;
-};
 
 bool is_text(spl2::SearchKind kind) {
   return kind == spl2::SearchKind::kText || kind == spl2::SearchKind::kTerm ||
@@ -75,7 +61,12 @@ std::vector<std::string> required_literals(const spl2::SearchExpr& expr) {
 }
 
 Result<TransformPtr> make_search(const spl2::SearchExpr& expr, std::int64_t now_ns) {
-  return TransformPtr(std::make_shared<SearchTransform>(make_matcher(expr, now_ns)));
+  return make_transform([matcher = make_matcher(expr, now_ns)](event::EventBatch batch) {
+    RowMask mask(batch.rows(), true);
+    matcher->filter(batch, mask);
+    if (mask.count() == batch.rows()) return batch;
+    return batch.take(mask.selected());
+  });
 }
 
 }  // namespace lynxdb::query

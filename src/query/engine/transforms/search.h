@@ -5,9 +5,11 @@
 #include <string>
 #include <vector>
 
+#include <utility>
 #include "data/event/event_batch.h"
 #include "platform/base/result.h"
 #include "query/engine/transforms/row_mask.h"
+#include "query/expression/nodes/expression.h"
 #include "query/spl2/ast.h"
 
 namespace lynxdb::query {
@@ -21,6 +23,20 @@ class SearchMatcher {
 };
 
 using SearchMatcherPtr = std::shared_ptr<const SearchMatcher>;
+
+// A matcher whose filter() is this function.
+template <typename Filter>
+SearchMatcherPtr matcher_of(Filter function) {
+  struct Made final : SearchMatcher {
+    explicit Made(Filter given) : run(std::move(given)) {}
+    void filter(const event::EventBatch& batch, RowMask& mask) const override { run(batch, mask); }
+    const Filter run;
+  };
+  return std::make_shared<Made>(std::move(function));
+}
+
+// Matches the rows for which the condition is true.
+SearchMatcherPtr condition_matcher(ExpressionPtr condition);
 
 // `now_ns` gives relative times (`_time>-1h`) their meaning.
 SearchMatcherPtr make_matcher(const spl2::SearchExpr& expr, std::int64_t now_ns);

@@ -317,10 +317,6 @@ class LikeCondition final : public ScalarCondition {
   explicit LikeCondition(const spl2::SearchPattern& value)
       : pattern_(value.text, /*ignore_case=*/true, value.rules) {}
   bool text(std::string_view text) const override { return pattern_.matches(text); }
-  bool number(ValueView number) const override { return text(event::text(number)); }
-  bool timestamp(std::int64_t ns) const override {
-    return text(event::text(ValueView::timestamp(ns)));
-  }
 
  private:
   LikePattern pattern_;

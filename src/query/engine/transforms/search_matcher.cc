@@ -11,34 +11,24 @@
 namespace lynxdb::query {
 namespace {
 
-class AllMatcher final : public SearchMatcher {
- public:
-  void filter(const event::EventBatch&, RowMask&) const override {}
-};
+SearchMatcherPtr all_matcher() {
+  return matcher_of([](const event::EventBatch&, RowMask&) {});
+}
 
-class AndMatcher final : public SearchMatcher {
- public:
-  explicit AndMatcher(std::vector<SearchMatcherPtr> parts) : parts_(std::move(parts)) {}
-
-  void filter(const event::EventBatch& batch, RowMask& mask) const override {
-    for (const SearchMatcherPtr& part : parts_) {
+SearchMatcherPtr and_matcher(std::vector<SearchMatcherPtr> parts) {
+  return matcher_of([parts = std::move(parts)](const event::EventBatch& batch, RowMask& mask) {
+    for (const SearchMatcherPtr& part : parts) {
       if (!mask.any()) return;
       part->filter(batch, mask);
     }
-  }
+  });
+}
 
- private:
-  std::vector<SearchMatcherPtr> parts_;
-};
-
-class OrMatcher final : public SearchMatcher {
- public:
-  explicit OrMatcher(std::vector<SearchMatcherPtr> parts) : parts_(std::move(parts)) {}
-
-  // Each part looks only at rows that no part before it took.
-  void filter(const event::EventBatch& batch, RowMask& mask) const override {
+// Each part looks only at rows that no part before it took.
+SearchMatcherPtr or_matcher(std::vector<SearchMatcherPtr> parts) {
+  return matcher_of([parts = std::move(parts)](const event::EventBatch& batch, RowMask& mask) {
     RowMask matching(mask.rows(), false);
-    for (const SearchMatcherPtr& part : parts_) {
+    for (const SearchMatcherPtr& part : parts) {
       if (!mask.any()) break;
       RowMask candidates = mask;
       part->filter(batch, candidates);
@@ -46,78 +36,36 @@ class OrMatcher final : public SearchMatcher {
       mask.subtract(candidates);
     }
     mask = std::move(matching);
-  }
+  });
+}
 
- private:
-  std::vector<SearchMatcherPtr> parts_;
-};
-
-class NotMatcher final : public SearchMatcher {
- public:
-  explicit NotMatcher(SearchMatcherPtr part) : part_(std::move(part)) {}
-
-  void filter(const event::EventBatch& batch, RowMask& mask) const override {
+SearchMatcherPtr not_matcher(SearchMatcherPtr part) {
+  return matcher_of([part = std::move(part)](const event::EventBatch& batch, RowMask& mask) {
     RowMask matching = mask;
-    part_->filter(batch, matching);
+    part->filter(batch, matching);
     mask.subtract(matching);
-  }
-
- private:
-  SearchMatcherPtr part_;
-};
+  });
+}
 
 // A condition on one field. Negated (`!=`, NOT IN, NOT LIKE): the field exists and does not fit.
-class FieldMatcher final : public SearchMatcher {
- public:
-  FieldMatcher(std::string field, ScalarConditionPtr condition, bool negated)
-      : field_(std::move(field)), condition_(std::move(condition)), negated_(negated) {}
-
-  void filter(const event::EventBatch& batch, RowMask& mask) const override {
-    const event::ColumnPtr column = resolve_field(batch, field_);
-    if (!negated_) return keep_passing(*column, *condition_, mask);
+SearchMatcherPtr field_matcher(const std::string& field, ScalarConditionPtr condition,
+                               bool negated) {
+  return matcher_of([field, condition = std::move(condition), negated](
+                        const event::EventBatch& batch, RowMask& mask) {
+    const event::ColumnPtr column = resolve_field(batch, field);
+    if (!negated) return keep_passing(*column, *condition, mask);
     keep_present(*column, mask);
     RowMask passing = mask;
-    keep_passing(*column, *condition_, passing);
+    keep_passing(*column, *condition, passing);
     mask.subtract(passing);
-  }
-
- private:
-  std::string field_;
-  ScalarConditionPtr condition_;
-  bool negated_;
-};
+  });
+}
 
 // `f=*`: no value is looked at. `f!=*` matches nothing.
-class PresenceMatcher final : public SearchMatcher {
- public:
-  explicit PresenceMatcher(std::string field) : field_(std::move(field)) {}
-  void filter(const event::EventBatch& batch, RowMask& mask) const override {
-    keep_present(*resolve_field(batch, field_), mask);
-  }
-
- private:
-  std::string field_;
-};
-
-class ConditionMatcher final : public SearchMatcher {
- public:
-  explicit ConditionMatcher(ExpressionPtr condition) : condition_(std::move(condition)) {}
-
-  void filter(const event::EventBatch& batch, RowMask& mask) const override {
-    RowMask failing(mask.rows(), true);
-    for (const std::uint32_t row : matching_rows(*condition_, batch)) failing.clear(row);
-    mask.subtract(failing);
-  }
-
- private:
-  ExpressionPtr condition_;
-};
-
-// The parser has checked the pattern, unless the text comes from a node or a subsearch.
-SearchMatcherPtr condition_matcher(const spl2::Expr& condition, std::int64_t now_ns) {
-  Result<ExpressionPtr> compiled = compile(condition, now_ns);
-  if (!compiled) return std::make_shared<NotMatcher>(std::make_shared<AllMatcher>());
-  return std::make_shared<ConditionMatcher>(*std::move(compiled));
+SearchMatcherPtr presence_matcher(const std::string& field) {
+  return matcher_of([field](const event::EventBatch& batch, RowMask& mask) {
+    keep_present(*resolve_field(batch, field), mask);
+  });
 }
 
 bool matches_anything(const spl2::SearchPattern& pattern) {
@@ -128,11 +76,10 @@ bool matches_anything(const spl2::SearchPattern& pattern) {
 SearchMatcherPtr compare_matcher(const spl2::SearchExpr& expr, std::int64_t now_ns) {
   const spl2::SearchPattern& value = expr.values.front();
   if (expr.op != spl2::Op::kEq && expr.op != spl2::Op::kNe)
-    return std::make_shared<FieldMatcher>(expr.field, order_condition(expr.op, value, now_ns),
-                                          false);
+    return field_matcher(expr.field, order_condition(expr.op, value, now_ns), false);
   const bool negated = expr.op == spl2::Op::kNe;
-  if (!negated && matches_anything(value)) return std::make_shared<PresenceMatcher>(expr.field);
-  return std::make_shared<FieldMatcher>(expr.field, equals_condition(value, now_ns), negated);
+  if (!negated && matches_anything(value)) return presence_matcher(expr.field);
+  return field_matcher(expr.field, equals_condition(value, now_ns), negated);
 }
 
 // Nesting is bounded by the parser.
@@ -154,40 +101,50 @@ SearchMatcherPtr term_matcher(const spl2::SearchExpr& expr, TextTerm term) {
                                                            : base::LetterCase::kIgnoreAscii))
     matchers.push_back(text_matcher(form, term));
   if (matchers.size() == 1) return matchers.front();
-  return std::make_shared<OrMatcher>(std::move(matchers));
+  return or_matcher(std::move(matchers));
 }
 
 }  // namespace
 
+SearchMatcherPtr condition_matcher(ExpressionPtr condition) {
+  return matcher_of(
+      [condition = std::move(condition)](const event::EventBatch& batch, RowMask& mask) {
+        RowMask failing(mask.rows(), true);
+        for (const std::uint32_t row : matching_rows(*condition, batch)) failing.clear(row);
+        mask.subtract(failing);
+      });
+}
+
 SearchMatcherPtr make_matcher(const spl2::SearchExpr& expr, std::int64_t now_ns) {
   switch (expr.kind) {
     case spl2::SearchKind::kAll:
-      return std::make_shared<AllMatcher>();
+      return all_matcher();
     case spl2::SearchKind::kAnd:
-      return std::make_shared<AndMatcher>(matchers_of(expr.args, now_ns));
+      return and_matcher(matchers_of(expr.args, now_ns));
     case spl2::SearchKind::kOr:
-      return std::make_shared<OrMatcher>(matchers_of(expr.args, now_ns));
+      return or_matcher(matchers_of(expr.args, now_ns));
     case spl2::SearchKind::kNot:
-      return std::make_shared<NotMatcher>(make_matcher(*expr.args.front(), now_ns));
+      return not_matcher(make_matcher(*expr.args.front(), now_ns));
     case spl2::SearchKind::kText:
-      if (matches_anything(expr.values.front())) return std::make_shared<AllMatcher>();
+      if (matches_anything(expr.values.front())) return all_matcher();
       return term_matcher(expr, TextTerm::kSubstring);
     case spl2::SearchKind::kTerm:
       return term_matcher(expr, expr.is_word ? TextTerm::kWord : TextTerm::kTerm);
-    case spl2::SearchKind::kCondition:
-      return condition_matcher(*expr.condition, now_ns);
+    case spl2::SearchKind::kCondition: {
+      // The parser has checked the pattern, unless the text comes from a node or a subsearch.
+      Result<ExpressionPtr> compiled = compile(*expr.condition, now_ns);
+      return compiled ? condition_matcher(*std::move(compiled)) : not_matcher(all_matcher());
+    }
     case spl2::SearchKind::kCase:
       return term_matcher(expr, TextTerm::kExactCase);
     case spl2::SearchKind::kCompare:
       return compare_matcher(expr, now_ns);
     case spl2::SearchKind::kIn:
-      return std::make_shared<FieldMatcher>(expr.field, any_of_condition(expr.values, now_ns),
-                                            expr.negated);
+      return field_matcher(expr.field, any_of_condition(expr.values, now_ns), expr.negated);
     case spl2::SearchKind::kLike:
-      return std::make_shared<FieldMatcher>(expr.field, like_condition(expr.values.front()),
-                                            expr.negated);
+      return field_matcher(expr.field, like_condition(expr.values.front()), expr.negated);
   }
-  return std::make_shared<AllMatcher>();
+  return all_matcher();
 }
 
 }  // namespace lynxdb::query

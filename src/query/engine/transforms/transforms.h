@@ -26,7 +26,7 @@ TransformPtr make_eval(std::vector<EvalAssignment> assignments);
 TransformPtr make_fields(const spl2::FieldsCommand& command);  // fields, table
 TransformPtr make_rename(const spl2::RenameCommand& command);
 TransformPtr make_glob_rename(const spl2::GlobRenameCommand& command);
-TransformPtr make_set_field(ExpressionPtr name, ExpressionPtr value);
+TransformPtr make_set_field(ExpressionPtr target, ExpressionPtr value);
 Result<TransformPtr> make_rex(const spl2::RexCommand& command);
 Result<TransformPtr> make_regex(const spl2::RegexCommand& command);
 Result<TransformPtr> make_bin(const spl2::BinCommand& command);

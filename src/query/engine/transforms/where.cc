@@ -1,29 +1,16 @@
 #include <utility>
 
+#include "query/engine/rows/from_function.h"
 #include "query/engine/transforms/transforms.h"
 
 namespace lynxdb::query {
-namespace {
-
-class WhereTransform final : public Transform {
- public:
-  explicit WhereTransform(ExpressionPtr condition) : condition_(std::move(condition)) {}
-
-  Result<event::EventBatch> apply(event::EventBatch batch) const override {
-    const std::vector<std::uint32_t> rows = matching_rows(*condition_, batch);
-    if (rows.size() == batch.rows()) return batch;
-    return batch.take(rows);
-  }
-  std::string_view command() const override { return "where"; }
-
- private:
-  ExpressionPtr condition_;
-};
-
-}  // namespace
 
 TransformPtr make_where(ExpressionPtr condition) {
-  return std::make_shared<WhereTransform>(std::move(condition));
+  return make_transform("where", [condition = std::move(condition)](event::EventBatch batch) {
+    const std::vector<std::uint32_t> rows = matching_rows(*condition, batch);
+    if (rows.size() == batch.rows()) return batch;
+    return batch.take(rows);
+  });
 }
 
 }  // namespace lynxdb::query
