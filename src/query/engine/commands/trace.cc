@@ -258,12 +258,10 @@ class TraceDescriptor final : public CommandDescriptor {
 bool parse_trace_command(spl2::Context& context, std::string_view word,
                          std::vector<spl2::Command>& commands) {
   TraceOptions command;
-  const auto read_option = [&](const std::string& option) {
-    return read_field(context, option == "trace_id"  ? command.trace_id
-                               : option == "span_id" ? command.span_id
-                                                     : command.parent_id);
-  };
-  if (!read_named_options(context, word, {"trace_id", "span_id", "parent_id"}, read_option))
+  if (!parse_all_options(context, word,
+                         {{"trace_id", spl2::into(command.trace_id, spl2::read_field)},
+                          {"span_id", spl2::into(command.span_id, spl2::read_field)},
+                          {"parent_id", spl2::into(command.parent_id, spl2::read_field)}}))
     return false;
   append_descriptor(context, commands, "trace",
                     std::make_shared<TraceDescriptor>(std::move(command)));

@@ -228,7 +228,7 @@ bool read_unpack_option(spl2::Context& context, std::string_view word, UnpackOpt
   if (*name == "fields") return read_unpacked_names(context, command.fields);
   if (*name == "prefix") return read_text(context, command.prefix);
   if (*name == "keep_original") return read_bool(context, command.keep_original);
-  if (*name == "tz") return read_zone(context, command.zone);
+  if (*name == "tz") return read_text(context, command.zone);
   const formats::Format* format = formats::find_format(command.format);
   if (format == nullptr || std::ranges::count(format->options, *name) == 0)
     return context.fail(span, fmt::format("{} has no option '{}'", command.format, *name));

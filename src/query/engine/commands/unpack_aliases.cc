@@ -138,7 +138,7 @@ bool parse_json_command(spl2::Context& context, std::string_view word,
   spl2::Rewriter out(context, commands);
   UnpackOptions command{.format = "json"};
   if (at_option(context) &&
-      !(read_option_name(context, word, {"field"}) && read_field(context, command.field)))
+      !parse_option(context, word, {{"field", spl2::into(command.field, spl2::read_field)}}))
     return false;
   if (context.at_command_end())
     return append_checked_unpack(context, out.span(), command, commands);
@@ -176,12 +176,13 @@ bool parse_spath_command(spl2::Context& context, std::string_view word,
   std::string input = "_raw";
   std::string output;
   std::string path;
+  const std::initializer_list<spl2::Option> known = {
+      {"input", spl2::into(input, spl2::read_field)},
+      {"output", spl2::into(output, spl2::read_field)},
+      {"path", &path}};
   while (!context.at_command_end() && (path.empty() || at_option(context))) {
-    std::optional<std::string> name = "path";
-    if (at_option(context)) name = read_option_name(context, word, {"input", "output", "path"});
-    if (!name) return false;
-    std::string& value = *name == "path" ? path : *name == "input" ? input : output;
-    if (!(*name == "path" ? read_text(context, value) : read_field(context, value))) return false;
+    if (!(at_option(context) ? parse_option(context, word, known) : read_text(context, path)))
+      return false;
     context.cursor.accept(',');
   }
   if (path.empty() && context.splunk()) {

@@ -88,8 +88,7 @@ bool parse_autoregress_command(Context& context, std::string_view word,
   std::string alias;
   std::optional<OptionValue> back = OptionValue{.text = "1", .span = out.span()};
   const auto read_option = [&] {
-    return !at_option(context) ||
-           (read_option_name(context, word, {"p"}) && (back = read_value(context)));
+    return !at_option(context) || parse_option(context, word, {{"p", &back}});
   };
   if (!read_option() || !read_field(context, name) || !parse_alias(context, alias) ||
       !read_option())

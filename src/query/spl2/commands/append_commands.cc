@@ -22,21 +22,12 @@ struct SubsearchOptions {
 
 // Time limits are accepted and ignored: a subsearch always runs to its end.
 bool read_subsearch_options(Context& context, std::string_view word, SubsearchOptions& options) {
-  while (at_option(context)) {
-    const auto name =
-        word == "appendpipe" ? read_option_name(context, word, {"run_in_preview"})
-        : word == "appendcols"
-            ? read_option_name(context, word, {"override", "maxout", "maxtime", "timeout"})
-            : read_option_name(context, word, {"maxout", "maxtime", "timeout", "extendtimerange"});
-    if (!name) return false;
-    std::optional<std::uint64_t> rows = options.rows_max;
-    const bool is_read = *name == "override" ? read_bool(context, options.overrides)
-                         : *name == "maxout" ? (rows = read_count(context)).has_value()
-                                             : read_value(context).has_value();
-    if (!is_read) return false;
-    options.rows_max = *rows;
-  }
-  return true;
+  if (word == "appendpipe") return parse_all_options(context, word, {{"run_in_preview"}});
+  const Option rows{"maxout", &options.rows_max};
+  if (word == "appendcols")
+    return parse_all_options(context, word,
+                             {{"override", &options.overrides}, rows, {"maxtime"}, {"timeout"}});
+  return parse_all_options(context, word, {rows, {"maxtime"}, {"timeout"}, {"extendtimerange"}});
 }
 
 PipelinePtr with_row_limit(PipelinePtr sub, const SubsearchOptions& options) {
@@ -96,12 +87,6 @@ PipelinePtr in_column_order(Context& context, const Names& columns, PipelinePtr 
 
 constexpr const char* kAppendcolsRow = "_appendcols_row";
 
-void number_appendcols_rows(Rewriter& out) {
-  out.add("streamstats",
-          StreamstatsCommand{.aggregates = {out.aggregate("count", nullptr, kAppendcolsRow)},
-                             .by = {}});
-}
-
 }  // namespace
 
 bool parse_append_command(Context& context, std::string_view word, std::vector<Command>& commands) {
@@ -122,8 +107,8 @@ bool parse_appendcols_command(Context& context, std::string_view word,
   Pipeline right = *sub;
   Rewriter of_right(context, right.commands);
   of_right.add("fields", FieldsCommand{.remove = true, .fields = {{"_*", true, out.span()}}});
-  number_appendcols_rows(of_right);
-  number_appendcols_rows(out);
+  of_right.number_rows(kAppendcolsRow);
+  out.number_rows(kAppendcolsRow);
   JoinCommand join{.type = JoinCommand::Type::kFull,
                    .fields = {kAppendcolsRow},
                    .sub = std::make_shared<const Pipeline>(std::move(right))};

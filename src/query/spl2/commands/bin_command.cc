@@ -69,7 +69,7 @@ class BinParser {
     const auto name = read_option_name(
         context_, "bin", {"span", "tz", "bins", "minspan", "start", "end", "aligntime"});
     if (!name) return false;
-    if (*name == "tz") return read_zone(context_, command_.zone);
+    if (*name == "tz") return read_text(context_, command_.zone);
     if (*name == "span") return read_bin_span(context_, command_);
     if (*name == "aligntime") return (alignment_ = read_value(context_)).has_value();
     if (*name == "bins") return (bins_ = read_count(context_, 1, "bins")).has_value();

@@ -103,10 +103,7 @@ class Chart {
     if (*name == "sep" || *name == "format") return cell_names_.read(context_, *name);
     if (*name == "cont") return read_bool(context_, fills_);
     if (*name == "dedup_splitvals") return read_bool(context_, clause_.dedups_keys.emplace());
-    if (*name == "limit") {
-      if (cursor.peek_word().starts_with("top")) cursor.seek(cursor.position() + 3);
-      return (limit_ = read_count(context_)).has_value();
-    }
+    if (*name == "limit") return read_series_limit(context_, limit_.emplace());
     const std::optional<OptionValue> value = read_value(context_);
     if (!value) return false;
     binned_key_ = std::max<std::size_t>(clause_.by.size(), 1) - 1;
@@ -167,8 +164,7 @@ class Chart {
     out_.add("eventstats",
              EventstatsCommand{{out_.aggregate("sum", first, "_size")}, out_.keys({y_})});
     out_.add("sort", SortCommand{{{"_size", true, out_.span()}, {y_, false, out_.span()}}});
-    out_.add("streamstats",
-             StreamstatsCommand{.aggregates = {out_.aggregate("dc", y, "_rank")}, .by = {}});
+    out_.running(out_.aggregate("dc", y, "_rank"));
     const ExprPtr within =
         out_.binary(out_.field("_rank"), Op::kLe, out_.value(static_cast<std::int64_t>(limit)));
     const ExprPtr stays = out_.call("if", {out_.call("isnull", {y}), out_.value(true), within});

@@ -49,7 +49,7 @@ class Convert {
 
   bool read_format() {
     context_.seen_options.clear();
-    return read_option_name(context_, "convert", {"timeformat"}) && read_text(context_, format_);
+    return parse_option(context_, "convert", {{"timeformat", &format_}});
   }
 
   bool read_conversion() {

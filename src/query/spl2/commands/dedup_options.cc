@@ -21,7 +21,7 @@ void number_key_runs(Rewriter& out, const Names& fields, Names& helpers) {
   Aggregate changes = out.aggregate(
       "count", out.binary(out.field("_key"), Op::kNe, out.field("_last_key")), "_run");
   changes.counts_condition = true;
-  out.add("streamstats", StreamstatsCommand{.aggregates = {std::move(changes)}, .by = {}});
+  out.running(std::move(changes));
   helpers.insert(helpers.end(), {"_key", "_last_key", "_run"});
 }
 
@@ -29,13 +29,11 @@ void number_key_runs(Rewriter& out, const Names& fields, Names& helpers) {
 
 bool read_dedup_options(Context& context, DedupOptions& options) {
   while (!context.at_command_end() && at_option(context)) {
-    const auto name =
-        read_option_name(context, "dedup", {"keepempty", "consecutive", "keepevents"});
-    bool value = false;
-    if (!name || !read_bool(context, value)) return false;
-    if (*name == "keepempty") options.keeps_empty = value;
-    if (*name == "consecutive") options.is_consecutive = value;
-    if (*name == "keepevents") options.keeps_events = value;
+    if (!parse_option(context, "dedup",
+                      {{"keepempty", &options.keeps_empty},
+                       {"consecutive", &options.is_consecutive},
+                       {"keepevents", &options.keeps_events}}))
+      return false;
     context.cursor.accept(',');
   }
   return true;
@@ -57,9 +55,7 @@ void add_dedup(Context& context, DedupCommand command, const DedupOptions& optio
   if (!keeps_empty && !options.keeps_events) {
     out.add("dedup", std::move(command));
   } else {
-    out.add("streamstats",
-            StreamstatsCommand{.aggregates = {out.aggregate("count", nullptr, "_copy")},
-                               .by = out.keys(command.fields)});
+    out.number_rows("_copy", command.fields);
     const ExprPtr is_early = out.binary(out.field("_copy"), Op::kLe,
                                         out.value(static_cast<std::int64_t>(command.count)));
     out.eval("_copy", out.call("if", {has_keys, is_early, out.value(true)}));

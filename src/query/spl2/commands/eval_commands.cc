@@ -73,8 +73,7 @@ bool parse_replace_command(Context& context, std::string_view, std::vector<Comma
 bool parse_strcat_command(Context& context, std::string_view word, std::vector<Command>& commands) {
   Rewriter out(context, commands);
   bool needs_all = false;
-  if (at_option(context) &&
-      !(read_option_name(context, word, {"allrequired"}) && read_bool(context, needs_all)))
+  if (at_option(context) && !parse_option(context, word, {{"allrequired", &needs_all}}))
     return false;
   ExprPtr joined;
   for (std::size_t parts = 1; context.allows_names(parts); ++parts) {

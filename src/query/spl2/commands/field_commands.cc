@@ -147,22 +147,10 @@ bool find_groups(Context& context, RexCommand& command) {
   return true;
 }
 
-bool parse_rex_option(Context& context, RexCommand& command) {
-  const std::optional<std::string> name =
-      read_option_name(context, "rex", {"field", "max_match", "mode"});
-  if (!name) return false;
-  if (*name == "mode")
-    return context.cursor.accept_keyword("sed") ||
-           (context.cursor.peek() == '"' && parse_string(context) == "sed") ||
-           context.fail_here("expected sed");
-  if (*name == "max_match") {
-    const std::optional<std::uint64_t> count = read_count(context);
-    if (count) command.max_match = *count;
-    return count.has_value();
-  }
-  std::optional<FieldName> field = parse_field_name(context, false);
-  if (field) command.field = std::move(field->name);
-  return field.has_value();
+bool read_sed_mode(Context& context) {
+  return context.cursor.accept_keyword("sed") ||
+         (context.cursor.peek() == '"' && parse_string(context) == "sed") ||
+         context.fail_here("expected sed");
 }
 
 // Splunk ignores stray commas and repeated signs, as in `fields - a, - b,`.
@@ -187,15 +175,6 @@ Literal fill_value(const OptionValue& value) {
     if (equal_ignoring_case(value.text, "false")) return false;
   }
   return value.text;
-}
-
-bool read_fillnull_option(Context& context, FillnullCommand& command) {
-  const auto name = read_option_name(context, "fillnull", {"value", "emptyfields"});
-  if (!name) return false;
-  if (*name == "emptyfields") return read_bool(context, command.fills_empty);
-  const std::optional<OptionValue> value = read_value(context);
-  if (value) command.value = fill_value(*value);
-  return value.has_value();
 }
 
 }  // namespace
@@ -244,7 +223,11 @@ bool parse_rex_command(Context& context, std::string_view, std::vector<Command>&
   RexCommand command;
   while (!context.at_command_end()) {
     if (at_option(context)) {
-      if (!parse_rex_option(context, command)) return false;
+      if (!parse_option(context, "rex",
+                        {{"field", into(command.field, read_field)},
+                         {"max_match", &command.max_match},
+                         {"mode", read_sed_mode}}))
+        return false;
     } else if (command.regex_span.length == 0 && context.cursor.at_quote()) {
       if (!set_regex(context, command)) return false;
     } else if (command.regex_span.length == 0 && context.splunk()) {
@@ -266,12 +249,16 @@ bool parse_rex_command(Context& context, std::string_view, std::vector<Command>&
 bool parse_fillnull_command(Context& context, std::string_view, std::vector<Command>& commands) {
   FillnullCommand command;
   command.fills_empty = !context.splunk();
+  std::optional<OptionValue> value;
   std::vector<FieldName> fields;
   do {
     while (at_option(context))
-      if (!read_fillnull_option(context, command)) return false;
+      if (!parse_option(context, "fillnull",
+                        {{"value", &value}, {"emptyfields", &command.fills_empty}}))
+        return false;
     if (!parse_field_list(context, false, "", fields)) return false;
   } while (at_option(context));
+  if (value) command.value = fill_value(*value);
   command.fills_empty = command.fills_empty || !fields.empty();
   for (FieldName& field : fields) command.fields.push_back(std::move(field.name));
   commands.push_back({.node = std::move(command), .name = "fillnull"});
@@ -281,15 +268,13 @@ bool parse_fillnull_command(Context& context, std::string_view, std::vector<Comm
 bool parse_unroll_command(Context& context, std::string_view word, std::vector<Command>& commands) {
   Rewriter out(context, commands);
   std::string name;
-  std::optional<std::uint64_t> limit = 0;
-  while (name.empty() || at_option(context)) {
-    std::optional<std::string> option = "field";
-    if (at_option(context)) option = read_option_name(context, word, {"field", "limit"});
-    if (!option || !(*option == "field" ? read_field(context, name)
-                                        : (limit = read_count(context)).has_value()))
+  std::uint64_t limit = 0;
+  while (name.empty() || at_option(context))
+    if (!(at_option(context)
+              ? parse_option(context, word, {{"field", into(name, read_field)}, {"limit", &limit}})
+              : read_field(context, name)))
       return false;
-  }
-  if (const auto count = static_cast<std::int64_t>(*limit); count > 0) {
+  if (const auto count = static_cast<std::int64_t>(limit); count > 0) {
     const ExprPtr list = out.field(name);
     const ExprPtr is_long = out.binary(out.call("mvcount", {list}), Op::kGt, out.value(count));
     const ExprPtr front = out.call("mvindex", {list, out.value(0), out.value(count - 1)});

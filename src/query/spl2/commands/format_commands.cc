@@ -12,16 +12,6 @@
 namespace lynxdb::spl2 {
 namespace {
 
-bool read_format_option(Context& context, FormatCommand& command) {
-  const auto name = read_option_name(context, "format", {"mvsep", "maxresults", "emptystr"});
-  if (!name) return false;
-  if (*name == "mvsep") return read_text(context, command.list_separator);
-  if (*name == "emptystr") return read_text(context, command.if_empty);
-  const std::optional<std::uint64_t> count = read_count(context);
-  command.rows_max = count.value_or(0);
-  return count.has_value();
-}
-
 // `f`, `name=f` or `$f`.
 bool read_returned_field(Context& context, FormatCommand::Returned& returned) {
   const bool is_bare = context.cursor.accept('$');
@@ -52,7 +42,11 @@ bool parse_format_command(Context& context, std::string_view, std::vector<Comman
   std::size_t marks = 0;
   while (!context.at_command_end()) {
     if (at_option(context)) {
-      if (!read_format_option(context, command)) return false;
+      if (!parse_option(context, "format",
+                        {{"mvsep", &command.list_separator},
+                         {"maxresults", &command.rows_max},
+                         {"emptystr", &command.if_empty}}))
+        return false;
     } else if (marks == command.marks.size()) {
       break;
     } else if (const char c = context.cursor.peek(); c == '(' || c == ')') {
@@ -72,9 +66,7 @@ bool parse_format_command(Context& context, std::string_view, std::vector<Comman
 bool parse_return_command(Context& context, std::string_view, std::vector<Command>& commands) {
   FormatCommand command{.rows_max = 1};
   if (is_digit(context.cursor.peek())) {
-    const auto count = read_count(context, 1, "the number of rows");
-    if (!count) return false;
-    command.rows_max = *count;
+    if (!read_count_into(context, command.rows_max, 1, "the number of rows")) return false;
     context.cursor.accept(',');
   }
   do {

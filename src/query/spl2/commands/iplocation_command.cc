@@ -23,15 +23,6 @@ bool read_languages(Context& context, std::vector<std::string>& languages) {
   return context.allows_names(languages.size());
 }
 
-bool read_iplocation_option(Context& context, IplocationCommand& command) {
-  const std::optional<std::string> name =
-      read_option_name(context, "iplocation", {"prefix", "allfields", "lang"});
-  if (!name) return false;
-  if (*name == "prefix") return read_text(context, command.prefix);
-  if (*name == "allfields") return read_splunk_bool(context, command.all_fields);
-  return read_languages(context, command.languages);
-}
-
 }  // namespace
 
 std::vector<std::string> IplocationCommand::fields() const {
@@ -43,8 +34,12 @@ std::vector<std::string> IplocationCommand::fields() const {
 
 bool parse_iplocation_command(Context& context, std::string_view, std::vector<Command>& commands) {
   IplocationCommand command;
+  const std::initializer_list<Option> known = {
+      {"prefix", &command.prefix},
+      {"allfields", into(command.all_fields, read_splunk_bool)},
+      {"lang", into(command.languages, read_languages)}};
   while (!context.at_command_end() && (at_option(context) || command.field.empty()))
-    if (!(at_option(context) ? read_iplocation_option(context, command)
+    if (!(at_option(context) ? parse_option(context, "iplocation", known)
                              : read_field(context, command.field)))
       return false;
   if (command.field.empty())

@@ -66,17 +66,14 @@ class JoinParser {
   }
 
   bool read_option() {
-    const auto name = read_option_name(
-        context_, "join", {"type", "max", "overwrite", "usetime", "earlier", "left", "right"});
-    if (!name) return false;
-    if (*name == "type") return read_type();
-    if (*name == "overwrite") return read_bool(context_, command_.overwrite);
-    if (*name == "usetime") return read_bool(context_, uses_time_);
-    if (*name == "earlier") return read_bool(context_, is_earlier_);
-    if (*name != "max") return read_text(context_, aliases_.at(*name == "left" ? 0 : 1));
-    const std::optional<std::uint64_t> count = read_count(context_);
-    command_.matches_max = count.value_or(0);
-    return count.has_value();
+    return parse_option(context_, "join",
+                        {{"type", [this](Context&) { return read_type(); }},
+                         {"max", &command_.matches_max},
+                         {"overwrite", &command_.overwrite},
+                         {"usetime", &uses_time_},
+                         {"earlier", &is_earlier_},
+                         {"left", &aliases_.front()},
+                         {"right", &aliases_.back()}});
   }
 
   bool read_type() {
@@ -176,9 +173,7 @@ class JoinParser {
     right.eval("_right_time", right.field("_time"));
     Rewriter out(context_, commands_);
     out.eval("_left_time", out.field("_time"));
-    out.add(
-        "streamstats",
-        StreamstatsCommand{.aggregates = {out.aggregate("count", nullptr, "_left_row")}, .by = {}});
+    out.number_rows("_left_row");
     add_join();
     out.where(out.binary(out.field("_right_time"), is_earlier_ ? Op::kLe : Op::kGe,
                          out.field("_left_time")));

@@ -2,7 +2,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <functional>
 #include <set>
 #include <utility>
 
@@ -17,12 +16,12 @@
 namespace lynxdb::spl2 {
 namespace {
 
-bool read_number_into(Context& context, std::uint64_t& number, std::uint64_t max) {
-  const Span span = context.token_span();
-  const std::optional<std::uint64_t> read = read_count(context);
-  if (read > max) return context.fail(span, fmt::format("the number must be at most {}", max));
-  number = read.value_or(0);
-  return read.has_value();
+OptionReader count_up_to(std::uint64_t max, std::uint64_t& number) {
+  return [max, &number](Context& context) {
+    const Span span = context.token_span();
+    return read_count_into(context, number) &&
+           (number <= max || context.fail(span, fmt::format("the number must be at most {}", max)));
+  };
 }
 
 bool read_duration_into(Context& context, std::int64_t& ns) {
@@ -44,17 +43,15 @@ bool allows_rereading(Context& context) {
 
 // Options, and one list of names, which stands behind `keyword` if there is one.
 bool read_options_and_names(Context& context, std::string_view command,
-                            std::initializer_list<std::string_view> options,
-                            const std::function<bool(const std::string&)>& read_option,
-                            std::string_view keyword, std::vector<std::string>& names) {
+                            std::initializer_list<Option> options, std::string_view keyword,
+                            std::vector<std::string>& names) {
   while (!context.at_command_end()) {
     if (at_option(context)) {
-      const std::optional<std::string> name = read_option_name(context, command, options);
-      if (!name || !read_option(*name)) return false;
+      if (!parse_option(context, command, options)) return false;
     } else if (!names.empty() || (!keyword.empty() && !context.cursor.accept_keyword(keyword))) {
       return context.fail_here(
           fmt::format("unexpected text in {}", command),
-          names.empty() ? fmt::format("{}=... or by field", *options.begin()) : "");
+          names.empty() ? fmt::format("{}=... or by field", options.begin()->name) : "");
     } else if (!parse_names(context, command, "by", names)) {
       return false;
     }
@@ -115,12 +112,9 @@ bool parse_leads(Context& context, std::vector<Command>& commands) {
   FacetsCommand command;
   const Span span = context.token_span();
   std::string since;
-  const auto read_option = [&](const std::string& name) {
-    return name == "since" ? read_text(context, since)
-                           : read_number_into(context, command.limit, 1'000'000);
-  };
-  if (!read_options_and_names(context, "spotlight", {"limit", "since"}, read_option, "",
-                              command.fields) ||
+  if (!read_options_and_names(context, "spotlight",
+                              {{"limit", count_up_to(1'000'000, command.limit)}, {"since", &since}},
+                              "", command.fields) ||
       !set_spotlight_mode(context, span, false, true, since, command))
     return false;
   commands.push_back({.node = std::move(command), .name = "spotlight"});
@@ -160,20 +154,19 @@ bool parse_patterns_command(Context& context, std::string_view word,
                             std::vector<Command>& commands) {
   PatternsCommand command;
   command.zone = zone_of_days(context, commands);
-  const auto read_option = [&](const std::string& name) {
-    if (name == "similar") return read_number_into(context, command.similar, 1'000'000);
-    if (name == "samples") {
-      context.needs = std::max(context.needs, base::FeatureLevel::kLevel11);
-      return read_bool(context, command.has_samples);
-    }
-    if (name == "previous")
-      return allows_rereading(context) && read_duration_into(context, command.previous_ns);
-    const std::optional<FieldName> field = parse_field_name(context, false);
-    if (field) command.field = field->name;
-    return field.has_value();
+  const auto read_samples = [&](Context&) {
+    context.needs = std::max(context.needs, base::FeatureLevel::kLevel11);
+    return read_bool(context, command.has_samples);
   };
-  if (!read_options_and_names(context, word, {"field", "similar", "previous", "samples"},
-                              read_option, "by", command.by))
+  const auto read_previous = [&](Context&) {
+    return allows_rereading(context) && read_duration_into(context, command.previous_ns);
+  };
+  if (!read_options_and_names(context, word,
+                              {{"field", into(command.field, read_field)},
+                               {"similar", count_up_to(1'000'000, command.similar)},
+                               {"previous", read_previous},
+                               {"samples", read_samples}},
+                              "by", command.by))
     return false;
   commands.push_back({.node = std::move(command), .name = std::string(word)});
   return true;
@@ -189,26 +182,20 @@ bool parse_facets_command(Context& context, std::string_view word, std::vector<C
     command.limit = 20;
     command.condition = with_phrases(context, parse_expression(context));
     if (!command.condition) return false;
-  } else if (is_digit(context.cursor.peek()) &&
-             !read_number_into(context, command.limit, kValuesMax)) {
+  } else if (is_digit(context.cursor.peek()) && !count_up_to(kValuesMax, command.limit)(context)) {
     return false;
   }
   const Span span = context.token_span();
   bool is_ranked = false;
   bool is_onset = false;
   std::string since;
-  const auto read_option = [&](const std::string& name) {
-    if (name == "rank" || name == "onset")
-      return read_bool(context, name == "rank" ? is_ranked : is_onset);
-    if (name == "since") return read_text(context, since);
-    return read_number_into(context, name == "limit" ? command.limit : command.max_values,
-                            kValuesMax);
-  };
-  const auto read_rest = [&](std::initializer_list<std::string_view> options) {
-    return read_options_and_names(context, word, options, read_option, "", command.fields);
-  };
-  if (!(command.condition ? read_rest({"limit", "max_values", "rank", "onset", "since"})
-                          : read_rest({"limit", "max_values"})) ||
+  const Option limit{"limit", count_up_to(kValuesMax, command.limit)};
+  const Option values{"max_values", count_up_to(kValuesMax, command.max_values)};
+  const std::initializer_list<Option> of_facets = {limit, values};
+  const std::initializer_list<Option> of_spotlight = {
+      limit, values, {"rank", &is_ranked}, {"onset", &is_onset}, {"since", &since}};
+  if (!read_options_and_names(context, word, command.condition ? of_spotlight : of_facets, "",
+                              command.fields) ||
       !set_spotlight_mode(context, span, is_ranked, is_onset, since, command))
     return false;
   command.has_templates = command.condition && command.fields.empty();
@@ -245,14 +232,12 @@ bool parse_context_command(Context& context, std::string_view word,
       return context.fail(before.span, "only search, where and regex can come before context",
                           fmt::format("| context | {} ...", before.name));
   ContextCommand command;
-  const auto read_option = [&](const std::string& name) {
-    if (name == "within") return read_duration_into(context, command.within_ns);
-    return read_number_into(context, name == "before" ? command.before : command.after,
-                            kNeighboursMax);
-  };
   if (!allows_rereading(context) ||
-      !read_options_and_names(context, word, {"before", "after", "within"}, read_option, "by",
-                              command.by))
+      !read_options_and_names(context, word,
+                              {{"before", count_up_to(kNeighboursMax, command.before)},
+                               {"after", count_up_to(kNeighboursMax, command.after)},
+                               {"within", into(command.within_ns, read_duration_into)}},
+                              "by", command.by))
     return false;
   if (command.by.empty()) command.by = {"_index", "_source", "host"};
   commands.push_back({.node = std::move(command), .name = std::string(word)});

@@ -91,15 +91,11 @@ bool read_table_or_cte(Context& context, std::string& table, bool& is_cte) {
 }
 
 bool read_lookup_option(Context& context, LookupCommand& command) {
-  std::optional<std::string> name;
   if (context.options.is_from_node && context.cursor.accept_keyword("version"))
     return context.cursor.accept('=') && read_text(context, command.version);
-  name = read_option_name(context, "lookup", {"max", "local", "update", "event_time_field"});
-  if (!name) return false;
-  if (*name != "max") return read_value(context).has_value();
-  const std::optional<std::uint64_t> max = read_count(context, 1, "max");
-  command.max = max.value_or(command.max);
-  return max.has_value();
+  const auto read_max = [&](Context&) { return read_count_into(context, command.max, 1, "max"); };
+  return parse_option(context, "lookup",
+                      {{"max", read_max}, {"local"}, {"update"}, {"event_time_field"}});
 }
 
 // Flow's `on` is the keyword only if a name follows.
@@ -134,24 +130,6 @@ bool read_lookup_outputs(Context& context, LookupCommand& command) {
   }
   if (command.outputs.size() == before) command.outputs.push_back({"*", "*", only_new, true});
   return true;
-}
-
-struct InputOptions {
-  bool append = false;
-  std::uint64_t max = 0;
-};
-
-bool read_input_option(Context& context, std::string_view word, InputLookupCommand& command,
-                       InputOptions& options) {
-  const std::optional<std::string> name = read_option_name(
-      context, word, {"append", "strict", "start", "max", "dispatch", "events", "local"});
-  if (!name) return false;
-  if (*name == "append") return read_splunk_bool(context, options.append);
-  if (*name == "strict") return read_splunk_bool(context, command.strict);
-  if (*name != "start" && *name != "max") return read_value(context).has_value();
-  const std::optional<std::uint64_t> count = read_count(context);
-  (*name == "start" ? command.start : options.max) = count.value_or(0);
-  return count.has_value();
 }
 
 }  // namespace
@@ -190,13 +168,21 @@ bool parse_inputlookup_command(Context& context, std::string_view word,
   const bool is_first = context.starts_pipeline;
   const Span start = context.token_span();
   InputLookupCommand command{.strict = !context.splunk()};
-  InputOptions options;
+  bool appends = false;
+  std::uint64_t max = 0;
+  const std::initializer_list<Option> known = {{"append", into(appends, read_splunk_bool)},
+                                               {"strict", into(command.strict, read_splunk_bool)},
+                                               {"start", &command.start},
+                                               {"max", &max},
+                                               {"dispatch"},
+                                               {"events"},
+                                               {"local"}};
   while (!context.at_command_end() && (at_option(context) || command.table.empty()))
-    if (!(at_option(context) ? read_input_option(context, word, command, options)
+    if (!(at_option(context) ? parse_option(context, word, known)
                              : read_table_or_cte(context, command.table, command.is_cte)))
       return false;
   if (command.table.empty()) return context.fail_here(fmt::format("{} needs a table", word));
-  if (!is_first && !options.append)
+  if (!is_first && !appends)
     return context.fail(start, fmt::format("{} must be the first command, unless it appends", word),
                         fmt::format("{} append=true {}", word, command.table));
   context.needs = std::max(context.needs, kOnlyOnCoordinator);
@@ -204,7 +190,7 @@ bool parse_inputlookup_command(Context& context, std::string_view word,
   if (!context.at_command_end() && context.cursor.accept_keyword("where") &&
       !parse_search_command(context, "search", rows.commands))
     return false;
-  if (options.max > 0) rows.commands.push_back({HeadCommand{options.max}, "head"});
+  if (max > 0) rows.commands.push_back({HeadCommand{max}, "head"});
   for (Command& each : rows.commands) each.span = context.cursor.span_from(start.offset);
   if (is_first)
     std::ranges::move(rows.commands, std::back_inserter(commands));

@@ -99,9 +99,8 @@ bool parse_mvcombine_command(Context& context, std::string_view word,
   std::string name;
   std::string delimiter = " ";
   while (name.empty() || at_option(context))
-    if (!(at_option(context)
-              ? read_option_name(context, word, {"delim"}) && read_text(context, delimiter)
-              : read_field(context, name)))
+    if (!(at_option(context) ? parse_option(context, word, {{"delim", &delimiter}})
+                             : read_field(context, name)))
       return false;
   context.list_delimiters[name] = delimiter;
   Names columns = input_columns(context, commands);
@@ -121,11 +120,8 @@ bool parse_mvcombine_command(Context& context, std::string_view word,
         "list", column == name ? field : out.call("case", {is_first, field}), column));
   }
   out.eval("_key", out.call("json_array", std::move(others)));
-  out.add("streamstats",
-          StreamstatsCommand{.aggregates = {out.aggregate("count", nullptr, "_row")}, .by = {}});
-  out.add("streamstats",
-          StreamstatsCommand{.aggregates = {out.aggregate("count", nullptr, "_repeat")},
-                             .by = out.keys({"_key"})});
+  out.number_rows("_row");
+  out.number_rows("_repeat", {"_key"});
   out.add("stats", std::move(stats));
   out.sort({"_row"});
   for (const std::string& column : columns) {
@@ -145,20 +141,14 @@ bool parse_tojson_command(Context& context, std::string_view word, std::vector<C
   std::string default_type = "none";
   bool keeps_null = false;
   bool includes_internal = false;
-  while (!context.at_command_end()) {
-    if (!at_option(context)) {
-      if (!read_json_selection(context, selections.emplace_back())) return false;
-      continue;
-    }
-    const auto name = read_option_name(
-        context, word, {"output_field", "default_type", "fill_null", "include_internal"});
-    if (!name) return false;
-    const bool is_read = *name == "output_field"   ? read_field(context, output)
-                         : *name == "default_type" ? read_text(context, default_type)
-                         : *name == "fill_null"    ? read_bool(context, keeps_null)
-                                                   : read_bool(context, includes_internal);
-    if (!is_read) return false;
-  }
+  const std::initializer_list<Option> known = {{"output_field", into(output, read_field)},
+                                               {"default_type", &default_type},
+                                               {"fill_null", &keeps_null},
+                                               {"include_internal", &includes_internal}};
+  while (!context.at_command_end())
+    if (!(at_option(context) ? parse_option(context, word, known)
+                             : read_json_selection(context, selections.emplace_back())))
+      return false;
   if (!is_json_type(default_type))
     return context.fail(out.span(), fmt::format("unknown type '{}'", default_type),
                         "auto, bool, json, none, num or str");

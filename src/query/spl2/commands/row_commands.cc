@@ -34,10 +34,7 @@ bool parse_row_count(Context& context, std::string_view word, std::uint64_t& cou
                         fmt::format("expected a whole number, not '-{}'", digits),
                         fmt::format("{} {}", word, digits));
   }
-  const std::optional<std::uint64_t> number = read_count(context);
-  if (!number) return false;
-  count = *number;
-  return true;
+  return read_count_into(context, count);
 }
 
 // The sign in front of a sort key; a space may follow it.
@@ -131,11 +128,10 @@ bool parse_head_while(Context& context, std::vector<Command>& commands) {
       if (condition = parse_expression(context); !condition) return false;
       continue;
     }
-    std::optional<std::string> name = "limit";
-    if (at_option(context)) name = read_option_name(context, "head", {"limit", "keeplast", "null"});
-    if (!name ||
-        !(*name == "limit" ? (limit = read_count(context)).has_value()
-                           : read_bool(context, *name == "null" ? null_holds : keeps_last)))
+    if (!(at_option(context)
+              ? parse_option(context, "head",
+                             {{"limit", &limit}, {"keeplast", &keeps_last}, {"null", &null_holds}})
+              : read_count_into(context, limit.emplace())))
       return false;
   }
   if (limit || !condition) out.add("head", HeadCommand{limit.value_or(HeadCommand().count)});
@@ -215,8 +211,7 @@ bool parse_sort_command(Context& context, std::string_view, std::vector<Command>
     cursor.accept_keyword("by");
   }
   const auto read_limit = [&] {
-    return !at_option(context) ||
-           (read_option_name(context, "sort", {"limit"}) && (limit = read_count(context)));
+    return !at_option(context) || parse_option(context, "sort", {{"limit", &limit}});
   };
   if (!read_limit() || !parse_sort_keys(context, commands) || !read_limit()) return false;
   if (limit.value_or(0) > 0) commands.push_back({.node = HeadCommand{*limit}, .name = "head"});
@@ -225,12 +220,9 @@ bool parse_sort_command(Context& context, std::string_view, std::vector<Command>
 
 bool parse_dedup_command(Context& context, std::string_view word, std::vector<Command>& commands) {
   DedupCommand command;
-  if (is_digit(context.cursor.peek())) {
-    const std::optional<std::uint64_t> count =
-        read_count(context, 1, "the number of rows that dedup keeps per key");
-    if (!count) return false;
-    command.count = *count;
-  }
+  if (is_digit(context.cursor.peek()) &&
+      !read_count_into(context, command.count, 1, "the number of rows that dedup keeps per key"))
+    return false;
   DedupOptions options;
   if (!read_dedup_options(context, options) ||
       !parse_names(context, word, "sortby", command.fields) ||

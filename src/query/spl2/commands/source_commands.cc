@@ -98,17 +98,21 @@ class Tstats {
   }
 
   bool read_option() {
-    const std::optional<std::string> name =
-        read_option_name(context_, "tstats",
-                         {"span", "prestats", "append", "fillnull_value", "summariesonly",
-                          "allow_old_summaries", "local", "include_reduced_buckets", "chunk_size"});
-    if (!name) return false;
-    if (*name == "span") return (span_ = read_time_span(context_)).has_value();
-    if (*name == "prestats") return read_bool(context_, is_prestats_);
-    if (*name == "append") return read_bool(context_, appends_);
-    if (*name == "fillnull_value") return read_text(context_, fill_.emplace());
-    context_.hint(out_.span(), fmt::format("tstats ignores {}: it reads the events", *name));
-    return read_value(context_).has_value();
+    const auto ignored = [this](Context& context) {
+      context.hint(out_.span(), fmt::format("tstats ignores {}: it reads the events",
+                                            context.seen_options.back()));
+      return read_value(context).has_value();
+    };
+    return parse_option(context_, "tstats",
+                        {{"span", &span_},
+                         {"prestats", &is_prestats_},
+                         {"append", &appends_},
+                         {"fillnull_value", &fill_},
+                         {"summariesonly", ignored},
+                         {"allow_old_summaries", ignored},
+                         {"local", ignored},
+                         {"include_reduced_buckets", ignored},
+                         {"chunk_size", ignored}});
   }
 
   void prepare_keys() {
@@ -162,14 +166,14 @@ bool read_index_question(Context& context, std::string_view word, IndexQuestion&
     }
     if (!at_option(context)) return context.fail_here("expected an option", "index=NAME");
     context.seen_options.clear();
-    const auto name = read_option_name(
-        context, word,
-        {"type", "summarize", "splunk_server", "splunk_server_group", "datatype", "list_vix"});
-    if (!name) return false;
-    const bool is_read = *name == "type"        ? read_text(context, question.type)
-                         : *name == "summarize" ? read_bool(context, question.summarizes)
-                                                : read_value(context).has_value();
-    if (!is_read) return false;
+    if (!parse_option(context, word,
+                      {{"type", &question.type},
+                       {"summarize", &question.summarizes},
+                       {"splunk_server"},
+                       {"splunk_server_group"},
+                       {"datatype"},
+                       {"list_vix"}}))
+      return false;
   }
   return true;
 }
@@ -195,28 +199,23 @@ bool parse_makeresults_command(Context& context, std::string_view word,
                                std::vector<Command>& commands) {
   Rewriter out(context, commands);
   if (!check_starts_pipeline(context, word)) return false;
-  std::optional<std::uint64_t> count = 1;
+  std::uint64_t count = 1;
   bool annotates = false;
   std::string format;
   std::optional<OptionValue> data;
-  if (is_digit(context.cursor.peek())) count = read_count(context);
-  if (!count) return false;
-  while (at_option(context)) {
-    const auto name = read_option_name(
-        context, word,
-        {"count", "annotate", "format", "data", "splunk_server", "splunk_server_group"});
-    if (!name) return false;
-    const bool is_read = *name == "count"      ? (count = read_count(context)).has_value()
-                         : *name == "annotate" ? read_bool(context, annotates)
-                         : *name == "format"   ? read_text(context, format)
-                         : *name == "data"     ? (data = read_value(context)).has_value()
-                                               : read_value(context).has_value();
-    if (!is_read) return false;
-  }
+  if (is_digit(context.cursor.peek()) && !read_count_into(context, count)) return false;
+  if (!parse_all_options(context, word,
+                         {{"count", &count},
+                          {"annotate", &annotates},
+                          {"format", &format},
+                          {"data", &data},
+                          {"splunk_server"},
+                          {"splunk_server_group"}}))
+    return false;
   if (data.has_value() == format.empty())
     return context.fail(out.span(), "format= and data= go together", R"(format=csv data="a\n1")");
   if (data) return add_inline_rows(context, to_lower(format), *data, commands);
-  out.add("makeresults", MakeresultsCommand{*count});
+  out.add("makeresults", MakeresultsCommand{count});
   if (annotates)
     for (const char* name : {"_raw", "_source", "_sourcetype", "host"})
       out.eval(name, out.value({}));

@@ -63,29 +63,12 @@ bool read_reset_condition(Context& context, ExprPtr& condition) {
   return true;
 }
 
-bool read_running_option(Context& context, StreamstatsCommand& command) {
-  const std::optional<std::string> name =
-      read_option_name(context, "streamstats",
-                       {"window", "current", "global", "time_window", "reset_on_change",
-                        "reset_before", "reset_after", "allnum", "usenull"});
-  if (!name) return false;
-  if (*name == "current") return read_bool(context, command.current);
-  if (*name == "global") return read_bool(context, command.is_global);
-  if (*name == "reset_on_change") return read_bool(context, command.reset_on_change);
-  if (*name == "usenull") return read_bool(context, command.use_null);
-  if (*name == "reset_before") return read_reset_condition(context, command.reset_before);
-  if (*name == "reset_after") return read_reset_condition(context, command.reset_after);
-  if (*name == "allnum") return read_allnum(context);
-  if (*name == "time_window") {
-    constexpr std::int64_t kMonthNs = std::int64_t{30} * 86'400 * 1'000'000'000;
-    constexpr std::int32_t kMonthsMax = 1200;
-    const std::optional<TimeSpan> span = read_time_span(context);
-    if (span) command.time_window_ns = span->ns + std::min(span->months, kMonthsMax) * kMonthNs;
-    return span.has_value();
-  }
-  const std::optional<std::uint64_t> window = read_count(context);
-  command.window = window.value_or(0);
-  return window.has_value();
+bool read_time_window(Context& context, std::int64_t& ns) {
+  constexpr std::int64_t kMonthNs = std::int64_t{30} * 86'400 * 1'000'000'000;
+  constexpr std::int32_t kMonthsMax = 1200;
+  const std::optional<TimeSpan> span = read_time_span(context);
+  if (span) ns = span->ns + std::min(span->months, kMonthsMax) * kMonthNs;
+  return span.has_value();
 }
 
 }  // namespace
@@ -95,13 +78,12 @@ bool parse_stats_command(Context& context, std::string_view, std::vector<Command
   clause.input = &commands;
   std::optional<std::string> delimiter;
   const auto read_option = [&] {
-    const auto name = read_option_name(
-        context, "stats", {"span", "delim", "allnum", "partitions", "dedup_splitvals"});
-    if (!name) return false;
-    if (*name == "span") return add_key_span(context, clause);
-    if (*name == "dedup_splitvals") return read_bool(context, clause.dedups_keys.emplace());
-    if (*name == "delim") return read_text(context, delimiter.emplace());
-    return *name == "allnum" ? read_allnum(context) : read_value(context).has_value();
+    return parse_option(context, "stats",
+                        {{"span", into(clause, add_key_span)},
+                         {"delim", &delimiter},
+                         {"allnum", read_allnum},
+                         {"partitions"},
+                         {"dedup_splitvals", &clause.dedups_keys}});
   };
   if (!parse_aggregate_clause(context, "stats", clause, read_option)) return false;
   if (delimiter)
@@ -114,9 +96,7 @@ bool parse_eventstats_command(Context& context, std::string_view word,
                               std::vector<Command>& commands) {
   AggregateClause clause;
   clause.input = &commands;
-  const auto read_option = [&] {
-    return read_option_name(context, word, {"allnum"}) && read_allnum(context);
-  };
+  const auto read_option = [&] { return parse_option(context, word, {{"allnum", read_allnum}}); };
   if (!parse_aggregate_clause(context, word, clause, read_option)) return false;
   commands.push_back(
       {.node = EventstatsCommand{clause.aggregates, clause.by}, .name = "eventstats"});
@@ -130,7 +110,18 @@ bool parse_streamstats_command(Context& context, std::string_view word,
   command.is_global = context.splunk();
   AggregateClause clause;
   clause.input = &commands;
-  const auto read_option = [&] { return read_running_option(context, command); };
+  const auto read_option = [&] {
+    return parse_option(context, "streamstats",
+                        {{"window", &command.window},
+                         {"current", &command.current},
+                         {"global", &command.is_global},
+                         {"time_window", into(command.time_window_ns, read_time_window)},
+                         {"reset_on_change", &command.reset_on_change},
+                         {"reset_before", into(command.reset_before, read_reset_condition)},
+                         {"reset_after", into(command.reset_after, read_reset_condition)},
+                         {"allnum", read_allnum},
+                         {"usenull", &command.use_null}});
+  };
   if (!parse_aggregate_clause(context, word, clause, read_option)) return false;
   command.aggregates = clause.aggregates;
   command.by = clause.by;

@@ -25,25 +25,6 @@ struct Totals {
   Names fields{};
 };
 
-bool read_totals(Context& context, std::string_view word, Totals& totals) {
-  while (!context.at_command_end()) {
-    if (!at_option(context)) {
-      if (!read_name_patterns(context, "", totals.patterns)) return false;
-      continue;
-    }
-    const std::optional<std::string> name =
-        read_option_name(context, word, {"row", "col", "fieldname", "labelfield", "label"});
-    if (!name) return false;
-    const bool is_read = *name == "row"         ? read_bool(context, totals.of_rows)
-                         : *name == "col"       ? read_bool(context, totals.of_columns)
-                         : *name == "label"     ? read_text(context, totals.label)
-                         : *name == "fieldname" ? read_field(context, totals.name)
-                                                : read_field(context, totals.label_field);
-    if (!is_read) return false;
-  }
-  return true;
-}
-
 void add_row_totals(Rewriter& out, const Totals& totals) {
   if (totals.fields.empty()) return out.eval(totals.name, out.value({}));
   std::vector<ExprPtr> numbers;
@@ -106,8 +87,7 @@ void add_column_totals(Rewriter& out, const Totals& totals, Names columns) {
     if (std::ranges::contains(totals.fields, name))
       sums.aggregates.push_back(out.aggregate("sum", out.field(name), "_sum_" + name));
   out.add("eventstats", std::move(sums));
-  out.add("streamstats",
-          StreamstatsCommand{.aggregates = {out.aggregate("count", nullptr, "_row")}, .by = {}});
+  out.number_rows("_row");
   const ExprPtr is_last = out.binary(out.field("_row"), Op::kEq, out.field("_rows"));
   const ExprPtr both = out.call("mvappend", {out.value(0), out.value(1)});
   out.eval("_copy", out.call("if", {is_last, both, out.value(0)}));
@@ -136,7 +116,15 @@ bool read_field_and_alias(Context& context, std::string& field, std::string& ali
 bool parse_totals_command(Context& context, std::string_view word, std::vector<Command>& commands) {
   Rewriter out(context, commands);
   Totals totals{.of_rows = word == "addtotals", .of_columns = word != "addtotals"};
-  if (!read_totals(context, word, totals)) return false;
+  const std::initializer_list<Option> known = {{"row", &totals.of_rows},
+                                               {"col", &totals.of_columns},
+                                               {"fieldname", into(totals.name, read_field)},
+                                               {"labelfield", into(totals.label_field, read_field)},
+                                               {"label", &totals.label}};
+  while (!context.at_command_end())
+    if (!(at_option(context) ? parse_option(context, word, known)
+                             : read_name_patterns(context, "", totals.patterns)))
+      return false;
   if (totals.patterns.empty() && totals.of_rows && !totals.of_columns) {
     if (const std::optional<std::size_t> chart = find_chart(commands)) {
       add_chart_totals(out, totals, commands, *chart);
@@ -160,22 +148,16 @@ bool parse_transpose_command(Context& context, std::string_view word,
                              std::vector<Command>& commands) {
   Rewriter out(context, commands);
   constexpr std::uint64_t kSplunkRows = 5;
-  std::optional<std::uint64_t> rows = context.splunk() ? kSplunkRows : 0;
+  std::uint64_t rows = context.splunk() ? kSplunkRows : 0;
   std::string first_column = "column";
   std::string header;
   bool includes_empty = true;
-  while (at_option(context) || is_digit(context.cursor.peek())) {
-    if (!at_option(context)) {
-      if (rows = read_count(context); !rows) return false;
-      continue;
-    }
-    const auto name =
-        read_option_name(context, word, {"column_name", "header_field", "include_empty"});
-    if (!name || !(*name == "include_empty"
-                       ? read_bool(context, includes_empty)
-                       : read_field(context, *name == "column_name" ? first_column : header)))
+  const std::initializer_list<Option> known = {{"column_name", into(first_column, read_field)},
+                                               {"header_field", into(header, read_field)},
+                                               {"include_empty", &includes_empty}};
+  while (at_option(context) || is_digit(context.cursor.peek()))
+    if (!(at_option(context) ? parse_option(context, word, known) : read_count_into(context, rows)))
       return false;
-  }
   Names columns = input_columns(context, commands);
   if (!context.input_needs.columns) std::erase(columns, header);
   if (!context.allows_names(columns.size())) return false;
@@ -183,9 +165,8 @@ bool parse_transpose_command(Context& context, std::string_view word,
     out.add("head", HeadCommand{0});
     return true;
   }
-  if (*rows > 0) out.add("head", HeadCommand{*rows});
-  out.add("streamstats",
-          StreamstatsCommand{.aggregates = {out.aggregate("count", nullptr, "_row")}, .by = {}});
+  if (rows > 0) out.add("head", HeadCommand{rows});
+  out.number_rows("_row");
   out.eval("_row", header.empty() ? out.binary(out.value("row "), Op::kConcat, out.field("_row"))
                                   : out.field(header));
   out.unpivot(columns);
@@ -201,8 +182,7 @@ bool parse_accum_command(Context& context, std::string_view, std::vector<Command
   std::string alias;
   if (!read_field_and_alias(context, name, alias)) return false;
   const ExprPtr field = out.field(name);
-  out.add("streamstats",
-          StreamstatsCommand{.aggregates = {out.aggregate("sum", field, "_sum")}, .by = {}});
+  out.running(out.aggregate("sum", field, "_sum"));
   out.eval(alias.empty() ? name : alias,
            out.call("case", {out.call("isnotnull", {field}), out.field("_sum")}));
   out.remove({"_sum"});
@@ -213,21 +193,21 @@ bool parse_delta_command(Context& context, std::string_view word, std::vector<Co
   Rewriter out(context, commands);
   std::string name;
   std::string alias;
-  std::optional<std::uint64_t> back = 1;
+  std::uint64_t back = 1;
+  const auto read_back = [&](Context&) { return read_count_into(context, back, 1, "p"); };
   const auto read_option = [&] {
-    return !at_option(context) ||
-           (read_option_name(context, word, {"p"}) && (back = read_count(context, 1, "p")));
+    return !at_option(context) || parse_option(context, word, {{"p", read_back}});
   };
   if (!read_option() || !read_field_and_alias(context, name, alias) || !read_option()) return false;
   // first() would pass over a null; a text that is no number makes the difference null.
   const ExprPtr earlier = out.call("coalesce", {out.field(name), out.value("none")});
-  out.add("streamstats", StreamstatsCommand{*back,
+  out.add("streamstats", StreamstatsCommand{back,
                                             false,
                                             {out.aggregate("first", earlier, "_earlier"),
                                              out.aggregate("count", nullptr, "_rows")},
                                             {}});
   const ExprPtr is_full =
-      out.binary(out.field("_rows"), Op::kEq, out.value(static_cast<std::int64_t>(*back)));
+      out.binary(out.field("_rows"), Op::kEq, out.value(static_cast<std::int64_t>(back)));
   out.eval(
       alias.empty() ? fmt::format("delta({})", name) : alias,
       out.call("case", {is_full, out.binary(out.field(name), Op::kSub, out.field("_earlier"))}));

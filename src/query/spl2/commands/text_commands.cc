@@ -52,14 +52,12 @@ bool parse_makemv_command(Context& context, std::string_view word, std::vector<C
       if (!read_field(context, name)) return false;
       continue;
     }
-    const auto option =
-        read_option_name(context, word, {"delim", "tokenizer", "allowempty", "setsv"});
-    if (!option) return false;
-    const bool is_read = *option == "delim"       ? read_text(context, delimiter)
-                         : *option == "tokenizer" ? (tokenizer = read_value(context)).has_value()
-                         : *option == "setsv"     ? read_bool(context, sets_single_value)
-                                                  : read_bool(context, keeps_empty);
-    if (!is_read) return false;
+    if (!parse_option(context, word,
+                      {{"delim", &delimiter},
+                       {"tokenizer", &tokenizer},
+                       {"allowempty", &keeps_empty},
+                       {"setsv", &sets_single_value}}))
+      return false;
     context.cursor.accept(',');
   }
   if (tokenizer) return add_tokenized(context, out, name, *tokenizer);

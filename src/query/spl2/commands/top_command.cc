@@ -68,16 +68,14 @@ class Top {
   }
 
   bool read_option() {
-    const std::optional<std::string> name = read_option_name(
-        context_, word_,
-        {"limit", "showcount", "showperc", "countfield", "percentfield", "useother", "otherstr"});
-    if (!name) return false;
-    if (*name == "limit") return read_limit();
-    if (*name == "useother") return read_bool(context_, has_other_);
-    if (*name == "otherstr") return read_text(context_, other_);
-    Column& column = name->find("count") != std::string::npos ? count_ : percent_;
-    return name->starts_with("show") ? read_bool(context_, column.is_shown)
-                                     : read_field(context_, column.name);
+    return parse_option(context_, word_,
+                        {{"limit", [this](Context&) { return read_limit(); }},
+                         {"showcount", &count_.is_shown},
+                         {"showperc", &percent_.is_shown},
+                         {"countfield", into(count_.name, read_field)},
+                         {"percentfield", into(percent_.name, read_field)},
+                         {"useother", &has_other_},
+                         {"otherstr", &other_}});
   }
 
   bool read_names(Names& names) {
@@ -130,9 +128,7 @@ class Top {
   }
 
   void add_other_row(std::uint64_t limit) {
-    out_.add("streamstats",
-             StreamstatsCommand{.aggregates = {out_.aggregate("count", nullptr, "_rank")},
-                                .by = out_.keys(by_)});
+    out_.number_rows("_rank", by_);
     const ExprPtr rank = out_.field("_rank");
     const ExprPtr last = out_.value(static_cast<std::int64_t>(limit));
     const ExprPtr is_rest = out_.binary(rank, Op::kGt, last);

@@ -11,23 +11,6 @@
 namespace lynxdb::spl2 {
 namespace {
 
-bool read_output_option(Context& context, std::string_view word, OutputLookupCommand& command) {
-  const std::optional<std::string> name =
-      read_option_name(context, word,
-                       {"append", "key_field", "max", "create_empty", "override_if_empty",
-                        "createinapp", "create_context", "output_format", "allow_updates",
-                        "dispatch", "singlefile", "usexml", "local"});
-  if (!name) return false;
-  if (*name == "append") return read_splunk_bool(context, command.append);
-  if (*name == "create_empty") return read_splunk_bool(context, command.create_empty);
-  if (*name == "override_if_empty") return read_splunk_bool(context, command.override_if_empty);
-  if (*name == "key_field") return read_text(context, command.key_field);
-  if (*name != "max") return read_value(context).has_value();
-  const std::optional<std::uint64_t> max = read_count(context);
-  command.max = max.value_or(0);
-  return max.has_value();
-}
-
 // `a=1, b="x y"`. Text that is no such list becomes the field `marker`.
 CollectCommand::Marker marker_fields(const std::string& text) {
   CollectCommand::Marker fields;
@@ -47,30 +30,27 @@ CollectCommand::Marker marker_fields(const std::string& text) {
   return fields;
 }
 
-bool read_collect_option(Context& context, CollectCommand& command, bool& is_test) {
-  const std::optional<std::string> name = read_option_name(
-      context, "collect",
-      {"index", "source", "sourcetype", "host", "marker", "testmode", "addinfo", "addtime", "file",
-       "name", "output_format", "run_in_preview", "spool", "timeformat", "uselb"});
-  if (!name) return false;
-  if (*name == "testmode") return read_splunk_bool(context, is_test);
-  std::string value;
-  if (!read_text(context, value)) return false;
-  if (*name == "index") command.index = value;
-  if (*name == "source") command.source = value;
-  if (*name == "sourcetype") command.sourcetype = value;
-  if (*name == "host") command.host = value;
-  if (*name == "marker") command.marker = marker_fields(value);
-  return true;
-}
-
 }  // namespace
 
 bool parse_outputlookup_command(Context& context, std::string_view word,
                                 std::vector<Command>& commands) {
   OutputLookupCommand command;
+  const std::initializer_list<Option> known = {
+      {"append", into(command.append, read_splunk_bool)},
+      {"key_field", &command.key_field},
+      {"max", &command.max},
+      {"create_empty", into(command.create_empty, read_splunk_bool)},
+      {"override_if_empty", into(command.override_if_empty, read_splunk_bool)},
+      {"createinapp"},
+      {"create_context"},
+      {"output_format"},
+      {"allow_updates"},
+      {"dispatch"},
+      {"singlefile"},
+      {"usexml"},
+      {"local"}};
   while (!context.at_command_end() && (at_option(context) || command.table.empty())) {
-    if (!(at_option(context) ? read_output_option(context, word, command)
+    if (!(at_option(context) ? parse_option(context, word, known)
                              : read_table_name(context, command.table)))
       return false;
     context.cursor.accept(',');
@@ -87,11 +67,28 @@ bool parse_collect_command(Context& context, std::string_view, std::vector<Comma
   const Span start = context.token_span();
   CollectCommand command;
   bool is_test = false;
+  std::string marker;
+  const std::initializer_list<Option> known = {{"index", &command.index},
+                                               {"source", &command.source},
+                                               {"sourcetype", &command.sourcetype},
+                                               {"host", &command.host},
+                                               {"marker", &marker},
+                                               {"testmode", into(is_test, read_splunk_bool)},
+                                               {"addinfo"},
+                                               {"addtime"},
+                                               {"file"},
+                                               {"name"},
+                                               {"output_format"},
+                                               {"run_in_preview"},
+                                               {"spool"},
+                                               {"timeformat"},
+                                               {"uselb"}};
   while (!context.at_command_end()) {
     if (!at_option(context)) return context.fail_here("expected an option", "collect index=NAME");
-    if (!read_collect_option(context, command, is_test)) return false;
+    if (!parse_option(context, "collect", known)) return false;
     context.cursor.accept(',');
   }
+  command.marker = marker_fields(marker);
   if (is_test) {
     context.hint(start, "collect stores nothing with testmode=true");
     return true;

@@ -103,14 +103,12 @@ bool read_map_argument(Context& context, MapCommand& command) {
   if (first == '"') return read_text(context, command.search);
   if (!at_option(context))
     return context.fail_here("map needs a search", R"(map search="savedsearch NAME host=$host$")");
-  const auto name = read_option_name(context, "map", {"search", "maxsearches"});
-  if (!name) return false;
-  if (*name == "search")
+  const auto read_search = [&](Context&) {
     return context.cursor.peek() == '[' ? read_map_argument(context, command)
                                         : read_text(context, command.search);
-  const std::optional<std::uint64_t> count = read_count(context);
-  command.max_searches = count.value_or(0);
-  return count.has_value();
+  };
+  return parse_option(context, "map",
+                      {{"search", read_search}, {"maxsearches", &command.max_searches}});
 }
 
 }  // namespace

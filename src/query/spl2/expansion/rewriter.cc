@@ -155,6 +155,14 @@ void Rewriter::sort(const Names& names) {
   add("sort", std::move(command));
 }
 
+void Rewriter::running(Aggregate aggregate, const Names& by) {
+  add("streamstats", StreamstatsCommand{.aggregates = {std::move(aggregate)}, .by = keys(by)});
+}
+
+void Rewriter::number_rows(std::string output, const Names& by) {
+  running(aggregate("count", nullptr, std::move(output)), by);
+}
+
 void Rewriter::table(const Names& names) {
   add("table", FieldsCommand{.table = true, .fields = field_names(names)});
 }

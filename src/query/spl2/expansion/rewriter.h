@@ -47,6 +47,10 @@ class Rewriter {
   void set_text(const std::string& name, ExprPtr expr);
   void where(ExprPtr condition);
   void sort(const Names& names);
+  // streamstats with one aggregate, over all rows so far.
+  void running(Aggregate aggregate, const Names& by = {});
+  // From 1 in each group.
+  void number_rows(std::string output, const Names& by = {});
   void table(const Names& names);
   void remove(const Names& names);
   // One row for each of `columns`, with its name in kName and its value in kValue.

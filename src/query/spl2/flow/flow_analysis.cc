@@ -13,12 +13,10 @@ namespace {
 
 void add_earlier_rows(FlowClauses& out, std::vector<Aggregate> aggregates, std::vector<ByKey> by,
                       std::uint64_t window) {
-  StreamstatsCommand command;
-  command.window = window;
-  command.current = false;
-  command.aggregates = std::move(aggregates);
-  command.by = std::move(by);
-  out.add("streamstats", std::move(command));
+  out.add("streamstats", StreamstatsCommand{.window = window,
+                                            .current = false,
+                                            .aggregates = std::move(aggregates),
+                                            .by = std::move(by)});
 }
 
 class OutliersParser {
@@ -136,11 +134,11 @@ bool parse_baseline_command(Context& context, std::string_view word,
   std::string name;
   std::optional<std::uint64_t> window;
   std::vector<ByKey> by;
+  const auto read_window = [&](Context&) {
+    return read_count_into(context, window.emplace(), 1, "the window");
+  };
   const auto read_options = [&] {
-    return read_named_options(context, word, {"window"}, [&](const std::string& /*option*/) {
-      window = read_count(context, 1, "the window");
-      return window.has_value();
-    });
+    return parse_all_options(context, word, {{"window", read_window}});
   };
   if (!read_options() || !out.read_name(name, kUsage) || !read_options() || !out.read_by(by) ||
       !read_options())

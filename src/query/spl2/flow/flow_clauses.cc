@@ -87,9 +87,7 @@ bool FlowClauses::read_name(std::string& name, std::string_view usage) {
 bool FlowClauses::read_limit(std::uint64_t& count) {
   if (!is_digit(parser_.cursor.peek()) && parser_.cursor.peek() != '$') return true;
   if (parser_.at_command_end()) return true;
-  const std::optional<std::uint64_t> number = read_count(parser_, 1);
-  count = number.value_or(count);
-  return number.has_value();
+  return read_count_into(parser_, count, 1);
 }
 
 bool FlowClauses::read_span(std::string_view keyword, FlowGrouping& grouping) {
@@ -112,7 +110,7 @@ bool FlowClauses::read_compute(FlowGrouping& grouping) {
   if (parser_.at_command_end())
     return parser_.fail_here("expected an aggregate", "compute count()");
   AggregateClause clause;
-  const auto refuse_option = [&] { return read_option_name(parser_, word_, {}).has_value(); };
+  const auto refuse_option = [&] { return parse_option(parser_, word_, {}); };
   if (!parse_aggregate_clause(parser_, word_, clause, refuse_option)) return false;
   std::ranges::move(clause.aggregates, std::back_inserter(grouping.aggregates));
   std::ranges::move(clause.by, std::back_inserter(grouping.by));
@@ -184,9 +182,7 @@ bool FlowClauses::add_grouping(FlowGrouping grouping) {
   if (!std::ranges::all_of(grouping.by, is_new) ||
       !std::ranges::all_of(grouping.aggregates, is_new))
     return false;
-  StatsCommand stats;
-  stats.aggregates = std::move(grouping.aggregates);
-  stats.by = std::move(grouping.by);
+  StatsCommand stats{std::move(grouping.aggregates), std::move(grouping.by)};
   // A ranking of max(_level) must know that the column holds levels.
   note_made_fields(parser_, {.node = stats, .name = "stats"});
   add("stats", std::move(stats));

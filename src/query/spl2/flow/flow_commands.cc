@@ -61,13 +61,6 @@ bool read_selected_column(Context& context, FlowClauses& out, SelectedColumn& co
          context.fail(column.source.span, "select cannot rename a wildcard", "name each field");
 }
 
-FieldsCommand table_of_columns(std::vector<FieldName> fields) {
-  FieldsCommand table;
-  table.table = true;
-  table.fields = std::move(fields);
-  return table;
-}
-
 void add_selection(FlowClauses& out, const std::vector<SelectedColumn>& columns) {
   std::map<std::string, int> uses;
   std::vector<FieldName> sources;
@@ -81,10 +74,11 @@ void add_selection(FlowClauses& out, const std::vector<SelectedColumn>& columns)
       rename.pairs.push_back({source.name, name, source.span});
   }
   const bool repeats_a_source = sources.size() < columns.size();
-  out.add("table", table_of_columns(std::move(sources)));
+  out.add("table", FieldsCommand{.table = true, .fields = std::move(sources)});
   if (!rename.pairs.empty()) out.add("rename", std::move(rename));
   // Copies of a column stand side by side after rename.
-  if (repeats_a_source) out.add("table", table_of_columns(std::move(results)));
+  if (repeats_a_source)
+    out.add("table", FieldsCommand{.table = true, .fields = std::move(results)});
 }
 
 }  // namespace

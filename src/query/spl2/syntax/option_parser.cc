@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <span>
 
 #include "platform/base/numbers.h"
 #include "platform/base/suggest.h"
@@ -15,6 +14,30 @@
 
 namespace lynxdb::spl2 {
 
+namespace {
+
+struct ReadOptionValue {
+  Context& context;
+
+  bool operator()(std::monostate /*ignored*/) const { return read_value(context).has_value(); }
+  bool operator()(bool* value) const { return read_bool(context, *value); }
+  bool operator()(std::string* value) const { return read_text(context, *value); }
+  bool operator()(std::uint64_t* value) const { return read_count_into(context, *value); }
+  bool operator()(std::optional<OptionValue>* value) const {
+    return (*value = read_value(context)).has_value();
+  }
+  bool operator()(std::optional<TimeSpan>* value) const {
+    return (*value = read_time_span(context)).has_value();
+  }
+  template <typename T>
+  bool operator()(std::optional<T>* value) const {
+    return (*this)(&value->emplace());
+  }
+  bool operator()(const OptionReader& read) const { return read(context); }
+};
+
+}  // namespace
+
 bool at_option(Context& context) {
   Cursor& cursor = context.cursor;
   const std::string_view word = cursor.peek_word();
@@ -24,15 +47,14 @@ bool at_option(Context& context) {
 }
 
 std::optional<std::string> read_option_name(Context& context, std::string_view command,
-                                            std::initializer_list<std::string_view> known) {
+                                            const std::vector<std::string_view>& known) {
   Cursor& cursor = context.cursor;
   std::string name = to_lower(cursor.peek_word());
   const std::size_t start = cursor.position();
   cursor.seek(start + name.size());
   const Span span = cursor.span_from(start);
-  if (std::find(known.begin(), known.end(), name) == known.end()) {
-    const std::span<const std::string_view> names(known.begin(), known.size());
-    std::string suggestion = base::suggest(name, names).value_or("");
+  if (!std::ranges::contains(known, name)) {
+    std::string suggestion = base::suggest(name, known).value_or("");
     if (name == "aligntime") suggestion = kAlignTimeAlternative;
     if (name == "offset_field")
       suggestion = R"re(rex "^(?<before>.*?)(?<name>...)" | eval offset = len(before))re";
@@ -84,6 +106,19 @@ std::optional<std::uint64_t> read_count(Context& context, std::uint64_t min,
   return count;
 }
 
+bool read_count_into(Context& context, std::uint64_t& count, std::uint64_t min,
+                     std::string_view what) {
+  const std::optional<std::uint64_t> read = read_count(context, min, what);
+  if (read) count = *read;
+  return read.has_value();
+}
+
+bool read_series_limit(Context& context, std::uint64_t& limit) {
+  Cursor& cursor = context.cursor;
+  if (cursor.peek_word().starts_with("top")) cursor.seek(cursor.position() + 3);
+  return read_count_into(context, limit);
+}
+
 bool read_bin_span(Context& context, BinCommand& command) {
   const std::optional<OptionValue> value = read_value(context);
   if (!value) return false;
@@ -130,13 +165,6 @@ std::optional<std::int64_t> read_duration(Context& context) {
   return ns;
 }
 
-bool read_zone(Context& context, std::string& zone) {
-  std::optional<OptionValue> value = read_value(context);
-  if (!value) return false;
-  zone = std::move(value->text);
-  return true;
-}
-
 void complete_zone(Context& context, std::string& zone) {
   if (zone.empty()) zone = context.options.zone;
 }
@@ -150,6 +178,21 @@ std::optional<TimeSpan> read_time_span(Context& context) {
     return context.fail(value->span, fmt::format("invalid time span '{}'", value->text),
                         "5m, 1h or 1d");
   return span;
+}
+
+bool parse_option(Context& context, std::string_view command, std::initializer_list<Option> known) {
+  std::vector<std::string_view> names;
+  for (const Option& option : known) names.push_back(option.name);
+  const std::optional<std::string> name = read_option_name(context, command, names);
+  return name && std::visit(ReadOptionValue{context},
+                            std::ranges::find(known, *name, &Option::name)->target);
+}
+
+bool parse_all_options(Context& context, std::string_view command,
+                       std::initializer_list<Option> known) {
+  while (!context.at_command_end() && at_option(context))
+    if (!parse_option(context, command, known)) return false;
+  return true;
 }
 
 bool read_named_options(Context& context, std::string_view command,
