@@ -5,6 +5,7 @@
 #include <cmath>
 #include <utility>
 
+#include <ranges>
 #include "platform/base/hash.h"
 
 namespace lynxdb::query {
@@ -25,14 +26,8 @@ std::string_view type_name(const std::map<Type, std::uint64_t>& types) {
   });
   if (numbers) return types.contains(Type::kFloat) ? "float" : "integer";
   if (types.size() > 1) return "string";
-  switch (types.begin()->first) {
-    case Type::kBool:
-      return "boolean";
-    case Type::kTimestamp:
-      return "datetime";
-    default:
-      return "string";
-  }
+  if (types.contains(Type::kBool)) return "boolean";
+  return types.contains(Type::kTimestamp) ? "datetime" : "string";
 }
 
 std::unique_ptr<AggregateStates> percentile(double p) {
@@ -215,9 +210,7 @@ spl2::Measure FieldSummary::measure(const std::string& name) const {
 }
 
 std::vector<std::string> FieldSummary::names() const {
-  std::vector<std::string> names;
-  for (const auto& [name, field] : fields_) names.push_back(name);
-  return names;
+  return std::ranges::to<std::vector>(std::views::keys(fields_));
 }
 
 std::vector<std::string> FieldSummary::hints() const {

@@ -293,15 +293,6 @@ const CommandEntry* find_entry(std::string_view word) {
   return entry == entries.end() ? nullptr : &*entry;
 }
 
-template <typename Table>
-const Missing* find_missing(const Table& table, std::string_view word) {
-  const auto* const found = std::find_if(
-      table.begin(), table.end(), [&](const Missing& missing) { return missing.word == word; });
-  return found == table.end() ? nullptr : found;
-}
-
-bool is_unpack(std::string_view word) { return word.starts_with("unpack_"); }
-
 }  // namespace
 
 std::span<const CommandEntry> command_entries() {
@@ -328,12 +319,12 @@ bool takes_aggregates(std::string_view word) {
 bool is_leading_command(std::string_view word) {
   const std::string lower = to_lower(word);
   const CommandEntry* entry = find_entry(lower);
-  if (entry != nullptr) return entry->leading;
-  return is_unpack(lower);
+  return entry != nullptr ? entry->leading : lower.starts_with("unpack_");
 }
 
 Failure fail_unknown_command(Context& context, std::string_view word, Span span) {
-  if (const Missing* elsewhere = find_missing(kElsewhere, word))
+  if (const auto* elsewhere = std::ranges::find(kElsewhere, word, &Missing::word);
+      elsewhere != kElsewhere.end())
     return context.fail(span, fmt::format("command '{}' is not supported", word),
                         std::string(elsewhere->suggestion));
   const std::vector<std::string_view> names = command_names();

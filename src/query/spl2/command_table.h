@@ -12,8 +12,8 @@ namespace lynxdb::spl2 {
 
 // Reads the arguments behind the command word `word` (lower case) and appends the command, or the
 // commands it stands for. False, with an error recorded, on a mistake.
-using CommandParser = bool (*)(Context& context, std::string_view word,
-                               std::vector<Command>& commands);
+using ParseCommand = bool(Context& context, std::string_view word, std::vector<Command>& commands);
+using CommandParser = ParseCommand*;
 
 struct CommandEntry {
   std::string_view word;

@@ -4,6 +4,7 @@
 #include <string>
 #include <variant>
 
+#include <vector>
 #include "platform/base/check.h"
 #include "query/spl2/command_table.h"
 #include "query/spl2/descriptor.h"
@@ -16,6 +17,17 @@ namespace {
 bool has_assertion(const Expr& expr) {
   return (expr.kind == ExprKind::kCall && expr.name == "assert") ||
          std::ranges::any_of(expr.args, [](const ExprPtr& arg) { return has_assertion(*arg); });
+}
+
+// What `commands` promise together, and at most `all`.
+Traits weakest_traits(Traits all, const std::vector<Command>& commands) {
+  for (const Command& command : commands) {
+    const Traits each = traits_of(command);
+    all = {std::max(all.input, each.input), std::max(all.count, each.count),
+           std::max(all.order, each.order), std::max(all.output, each.output),
+           std::max(all.effect, each.effect)};
+  }
+  return all;
 }
 
 // There is no fallback: a command without an entry does not compile.
@@ -35,12 +47,8 @@ struct DeclaredTraits : UsualTraits {
   Traits operator()(const MapCommand& /*unused*/) const { return kReshapes; }
   // It waits for facts about its input, so it neither streams nor aggregates beside the source.
   Traits operator()(const DeferredCommand& deferred) const {
-    Traits all = kAnnotates;
-    for (const Command& command : deferred.sample->commands) {
-      const Traits each = traits_of(command);
-      all = {kManyRows, std::max(all.count, each.count), std::max(all.order, each.order),
-             std::max(all.output, each.output), std::max(all.effect, each.effect)};
-    }
+    Traits all = weakest_traits(kAnnotates, deferred.sample->commands);
+    all.input = kManyRows;
     return all;
   }
   Traits operator()(const RexCommand& /*unused*/) const { return kSetsFields; }
@@ -107,14 +115,7 @@ Traits traits_of_word(std::string_view word) {
   auto parsed = parse(text, {.allows_undefined = true});
   // Some commands need known columns.
   if (!std::holds_alternative<Query>(parsed)) parsed = parse("| table a, b " + text);
-  Traits all = UsualTraits::kSetsFields;
-  for (const Command& command : std::get<Query>(parsed).main->commands) {
-    const Traits each = traits_of(command);
-    all = {std::max(all.input, each.input), std::max(all.count, each.count),
-           std::max(all.order, each.order), std::max(all.output, each.output),
-           std::max(all.effect, each.effect)};
-  }
-  return all;
+  return weakest_traits(UsualTraits::kSetsFields, std::get<Query>(parsed).main->commands);
 }
 
 std::span<const PipelinePtr> subsearches_of(const Command& command) {
@@ -124,8 +125,7 @@ std::span<const PipelinePtr> subsearches_of(const Command& command) {
   if (const auto* map = std::get_if<MapCommand>(&command.node)) return {&map->sample, 1};
   if (const auto* later = std::get_if<DeferredCommand>(&command.node)) return {&later->sample, 1};
   if (const auto* multi = std::get_if<MultisearchCommand>(&command.node)) return multi->subs;
-  if (!command.inner.empty()) return command.inner;
-  return {};
+  return command.inner;
 }
 
 const Command* first_write(const Query& query) {

@@ -9,7 +9,6 @@
 #include "query/engine/plan/rewrite.h"
 #include "query/engine/run/shard_text.h"
 #include "query/engine/stages/timechart_span.h"
-#include "query/engine/transforms/scalar_condition.h"
 #include "query/spl2/printer.h"
 
 namespace lynxdb::query {
@@ -83,23 +82,13 @@ struct IsRepeatable {
   }
 };
 
-// Narrows the shard's range instead, if `term` is a bound such as `earliest=` becomes.
-bool take_time_bound(const spl2::SearchExpr& term, std::int64_t now_ns, CacheableShard& shard) {
-  if (term.kind != spl2::SearchKind::kCompare || term.field != event::kTime ||
-      term.op == spl2::Op::kEq || term.op == spl2::Op::kNe)
-    return false;
-  const auto times = order_condition(term.op, term.values.front(), now_ns)->timestamps();
-  if (!times) return false;
-  shard.from_ns = std::max(shard.from_ns, times->low);
-  if (times->high < shard.to_ns) shard.to_ns = times->high + 1;
-  return true;
-}
-
 spl2::SearchPtr without_time_bounds(const spl2::SearchPtr& search, std::int64_t now_ns,
                                     CacheableShard& shard) {
   spl2::SearchExpr rest{.kind = spl2::SearchKind::kAnd};
   rest.args = search->kind == spl2::SearchKind::kAnd ? search->args : std::vector{search};
-  std::erase_if(rest.args, [&](const auto& term) { return take_time_bound(*term, now_ns, shard); });
+  std::erase_if(rest.args, [&](const auto& term) {
+    return take_time_bound(*term, now_ns, shard.from_ns, shard.to_ns);
+  });
   if (rest.args.empty()) rest.kind = spl2::SearchKind::kAll;
   return std::make_shared<const spl2::SearchExpr>(std::move(rest));
 }
@@ -116,8 +105,6 @@ std::optional<CacheableShard> cacheable_shard(const ScanRequest& scan, std::int6
   if (!parsed) return std::nullopt;
   CacheableShard shard{.text = {}, .from_ns = scan.from_ns, .to_ns = scan.to_ns};
   spl2::Pipeline pipeline = *parsed->main;
-  FieldSet time;
-  time.add(event::kTime);
   bool has_stored_time = true;
   for (spl2::Command& command : pipeline.commands) {
     auto* const search = std::get_if<spl2::SearchCommand>(&command.node);
@@ -126,7 +113,7 @@ std::optional<CacheableShard> cacheable_shard(const ScanRequest& scan, std::int6
     if (auto* timechart = std::get_if<spl2::TimechartCommand>(&command.node))
       timechart->span =
           timechart_span(*timechart, scan.query_from_ns, scan.query_to_ns.value_or(now_ns));
-    if (is_transform(command) && !is_filter(command) && !commutes(time, command))
+    if (is_transform(command) && !is_filter(command) && !commutes_with_time(command))
       has_stored_time = false;
     if (!std::visit(IsRepeatable{has_stored_time}, command.node)) return std::nullopt;
   }

@@ -53,10 +53,8 @@ bool matches_every_event(const spl2::SearchPtr& search) {
 bool keeps_events_and_times(const spl2::Command& command) {
   if (const auto* search = std::get_if<spl2::SearchCommand>(&command.node))
     return matches_every_event(search->expr);
-  FieldSet time;
-  time.add(event::kTime);
   return std::holds_alternative<spl2::TimechartCommand>(command.node) ||
-         (keeps_row_count(command) && commutes(time, command));
+         (keeps_row_count(command) && commutes_with_time(command));
 }
 
 // Follows the commands in order. Each must pass the weights on, and may use an event's time only

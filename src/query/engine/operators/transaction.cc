@@ -265,15 +265,8 @@ class TransactionOperator final : public Operator {
   bool is_full(std::optional<std::int64_t> ns) const {
     if (summary_.events >= command_.maxevents) return true;
     if (!ns || !summary_.first_ns) return false;
-    return exceeds(*summary_.first_ns, *ns, command_.maxspan_ns) ||
-           exceeds(*summary_.last_ns, *ns, command_.maxpause_ns);
-  }
-
-  static bool exceeds(std::int64_t from_ns, std::int64_t to_ns,
-                      std::optional<std::int64_t> limit_ns) {
-    std::int64_t distance = 0;
-    if (!limit_ns) return false;
-    return __builtin_sub_overflow(to_ns, from_ns, &distance) || distance > *limit_ns;
+    return is_further_back(*summary_.first_ns, *ns, command_.maxspan_ns) ||
+           is_further_back(*summary_.last_ns, *ns, command_.maxpause_ns);
   }
 
   void add_event(const std::shared_ptr<const event::EventBatch>& batch, std::uint32_t row,

@@ -14,12 +14,12 @@ constexpr std::size_t kLinkEntryBytes = 256;
 
 bool has_key(KeyMask mask, std::size_t i) { return ((mask >> i) & 1U) != 0; }
 
+}  // namespace
+
 bool is_further_back(std::int64_t ns, std::int64_t from_ns, std::optional<std::int64_t> limit_ns) {
   std::int64_t distance = 0;
   return limit_ns && (__builtin_sub_overflow(from_ns, ns, &distance) || distance > *limit_ns);
 }
-
-}  // namespace
 
 bool is_full_before(const spl2::TransactionCommand& command, const TransactionSummary& summary,
                     std::optional<std::int64_t> ns) {

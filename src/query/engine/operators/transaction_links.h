@@ -20,6 +20,8 @@
 
 namespace lynxdb::query {
 
+// Whether `ns` is more than the limit before `from_ns`. False without a limit.
+bool is_further_back(std::int64_t ns, std::int64_t from_ns, std::optional<std::int64_t> limit_ns);
 // Whether the limits leave no room in the transaction for an earlier event at `ns`.
 bool is_full_before(const spl2::TransactionCommand& command, const TransactionSummary& summary,
                     std::optional<std::int64_t> ns);

@@ -34,9 +34,8 @@ std::optional<ScanFilter> dedup_ahead(const Plan& plan, std::size_t place, bool 
     if (stored_fields(keys) != keys.names() || !commutes(keys, commands[i].command))
       return std::nullopt;
   }
-  const std::set<std::string> stored = stored_fields(keys);
   return ScanFilter{
-      .fields = {stored.begin(), stored.end()},
+      .fields = stored_list(keys),
       .keep = make_first_of_keys(*dedup, std::move(order),
                                  sort && reverses_ties(plan, *sort, newest_first), shortcut)};
 }

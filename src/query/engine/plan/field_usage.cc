@@ -29,9 +29,8 @@ bool FieldSet::may_read(std::string_view stored) const {
     return base::matches_wildcards(pattern, stored);
   };
   if (all_ || std::ranges::any_of(patterns_, matches)) return true;
-  return std::any_of(names_.begin(), names_.end(), [&](const std::string& name) {
-    const std::vector<std::string> read = stored_fields_of(name);
-    return std::find(read.begin(), read.end(), stored) != read.end();
+  return std::ranges::any_of(names_, [&](const std::string& name) {
+    return std::ranges::contains(stored_fields_of(name), stored);
   });
 }
 
@@ -52,33 +51,22 @@ void collect(const spl2::Expr& expr, FieldSet& fields) {
 }
 
 void collect(const spl2::SearchExpr& expr, FieldSet& fields) {
-  switch (expr.kind) {
-    case spl2::SearchKind::kText:
-    case spl2::SearchKind::kTerm:
-    case spl2::SearchKind::kCase:
-      fields.add(event::kRaw);
-      break;
-    case spl2::SearchKind::kCompare:
-    case spl2::SearchKind::kIn:
-    case spl2::SearchKind::kLike:
-    case spl2::SearchKind::kCondition:
-      fields.add(expr.field);
-      break;
-    default:
-      break;
-  }
+  using enum spl2::SearchKind;
+  const spl2::SearchKind kind = expr.kind;
+  if (kind == kText || kind == kTerm || kind == kCase) fields.add(event::kRaw);
+  if (kind == kCompare || kind == kIn || kind == kLike || kind == kCondition)
+    fields.add(expr.field);
   for (const spl2::SearchPtr& arg : expr.args) collect(*arg, fields);
 }
 
-void add_aggregates(const std::vector<spl2::Aggregate>& aggregates, FieldSet& fields) {
+FieldSet with_inputs(FieldSet fields, const std::vector<spl2::Aggregate>& aggregates,
+                     const std::vector<spl2::ByKey>& keys) {
   for (const spl2::Aggregate& aggregate : aggregates) {
     if (aggregate.argument != nullptr) fields.add(fields_of(*aggregate.argument));
     if (needs_time(aggregate)) fields.add(event::kTime);
   }
-}
-
-void add_keys(const std::vector<spl2::ByKey>& keys, FieldSet& fields) {
   for (const spl2::ByKey& key : keys) fields.add(fields_of(*key.expr));
+  return fields;
 }
 
 // A node has a case here only if its declaration does not tell what it reads. `needed` is what must
@@ -156,30 +144,22 @@ struct Before {
     return before;
   }
   FieldSet operator()(const spl2::StatsCommand& command) {
-    FieldSet before;
-    add_aggregates(command.aggregates, before);
-    add_keys(command.by, before);
-    return before;
+    return with_inputs({}, command.aggregates, command.by);
   }
   FieldSet operator()(const spl2::EventstatsCommand& command) {
     for (const spl2::Aggregate& aggregate : command.aggregates) needed.erase(aggregate.output);
-    add_aggregates(command.aggregates, needed);
-    add_keys(command.by, needed);
-    return needed;
+    return with_inputs(std::move(needed), command.aggregates, command.by);
   }
   FieldSet operator()(const spl2::StreamstatsCommand& command) {
     if (command.reset_after) needed.add(fields_of(*command.reset_after));
     for (const spl2::Aggregate& aggregate : command.aggregates) needed.erase(aggregate.output);
     if (command.reset_before) needed.add(fields_of(*command.reset_before));
     if (command.time_window_ns > 0) needed.add(event::kTime);
-    add_aggregates(command.aggregates, needed);
-    add_keys(command.by, needed);
-    return needed;
+    return with_inputs(std::move(needed), command.aggregates, command.by);
   }
   FieldSet operator()(const spl2::TimechartCommand& command) {
-    FieldSet before;
+    FieldSet before = with_inputs({}, command.aggregates, {});
     before.add(event::kTime);
-    add_aggregates(command.aggregates, before);
     if (command.by) before.add(fields_of(*command.by->expr));
     return before;
   }

@@ -210,10 +210,8 @@ void plan_scan(Plan& plan, const QueryOptions& options, const PlanContext& conte
 }  // namespace
 
 FieldSet fields_of_sub(const spl2::Command& command, const FieldSet& needed) {
-  FieldSet fields = needed;
-  if (std::holds_alternative<spl2::JoinCommand>(command.node))
-    return fields_before(command, std::move(fields));
-  return fields;
+  return std::holds_alternative<spl2::JoinCommand>(command.node) ? fields_before(command, needed)
+                                                                 : needed;
 }
 
 std::vector<spl2::SourceName> sources_of(const spl2::Pipeline& pipeline,

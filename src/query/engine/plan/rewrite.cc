@@ -23,10 +23,6 @@ const T* as(const spl2::Command& command) {
   return std::get_if<T>(&command.node);
 }
 
-FieldSet fields_read_by_filter(const spl2::Command& command) {
-  return fields_before(command, FieldSet());
-}
-
 }  // namespace
 
 bool keeps_row_count(const spl2::Command& command) {
@@ -41,13 +37,18 @@ bool commutes(const FieldSet& read, const spl2::Command& command) {
     return keeps_row_count(command) && !descriptor->may_change(read);
   if (const auto* fields = as<spl2::FieldsCommand>(command)) {
     if (fields->remove || read.all()) return false;
-    return std::all_of(read.names().begin(), read.names().end(), [&](const std::string& name) {
-      return std::any_of(
-          fields->fields.begin(), fields->fields.end(),
-          [&](const spl2::FieldName& field) { return !field.glob && field.name == name; });
+    return std::ranges::all_of(read.names(), [&](const std::string& name) {
+      return std::ranges::any_of(
+          fields->fields, [&](const auto& field) { return !field.glob && field.name == name; });
     });
   }
   return keeps_row_count(command) && !declares_change(spl2::field_use(command), read);
+}
+
+bool commutes_with_time(const spl2::Command& command) {
+  FieldSet time;
+  time.add(event::kTime);
+  return commutes(time, command);
 }
 
 bool is_filter(const spl2::Command& command) { return spl2::traits_of(command).filters(); }
@@ -81,7 +82,7 @@ void fold_conditions(PlannedCommands& commands, std::int64_t now_ns) {
 void push_down_filters(PlannedCommands& commands) {
   for (std::size_t i = 1; i < commands.size(); ++i) {
     if (!is_filter(commands[i].command)) continue;
-    const FieldSet read = fields_read_by_filter(commands[i].command);
+    const FieldSet read = fields_before(commands[i].command, {});
     for (std::size_t at = i; at > 0 && commutes(read, commands[at - 1].command); --at) {
       std::swap(commands[at], commands[at - 1]);
       base::note_taken(base::Shortcut::kFilterPushdown);
@@ -194,14 +195,7 @@ void narrow(const spl2::Expr& condition, std::int64_t now_ns, ScanRequest& reque
 void narrow(const spl2::SearchExpr& search, std::int64_t now_ns, ScanRequest& request) {
   if (search.kind == spl2::SearchKind::kAnd)
     for (const spl2::SearchPtr& arg : search.args) narrow(*arg, now_ns, request);
-  if (search.kind != spl2::SearchKind::kCompare || search.field != event::kTime ||
-      search.op == spl2::Op::kEq || search.op == spl2::Op::kNe)
-    return;
-  const std::optional<IntRange> times =
-      order_condition(search.op, search.values.front(), now_ns)->timestamps();
-  if (!times) return;
-  request.from_ns = std::max(request.from_ns, times->low);
-  if (times->high < request.to_ns) request.to_ns = times->high + 1;
+  take_time_bound(search, now_ns, request.from_ns, request.to_ns);
 }
 
 // --- Messages
@@ -242,13 +236,25 @@ std::vector<std::string> fields_instead_of_raw(const PlannedCommands& commands) 
     }
     const auto* eval = as<spl2::EvalCommand>(planned.command);
     if (eval != nullptr && leaves_messages_alone(*eval)) continue;
-    if (!is_filter(planned.command) || fields_read_by_filter(planned.command).may_read(event::kRaw))
+    if (!is_filter(planned.command) || fields_before(planned.command, {}).may_read(event::kRaw))
       break;
   }
   return {};
 }
 
 }  // namespace
+
+bool take_time_bound(const spl2::SearchExpr& term, std::int64_t now_ns, std::int64_t& from_ns,
+                     std::int64_t& to_ns) {
+  if (term.kind != spl2::SearchKind::kCompare || term.field != event::kTime ||
+      term.op == spl2::Op::kEq || term.op == spl2::Op::kNe)
+    return false;
+  const auto times = order_condition(term.op, term.values.front(), now_ns)->timestamps();
+  if (!times) return false;
+  from_ns = std::max(from_ns, times->low);
+  if (times->high < to_ns) to_ns = times->high + 1;
+  return true;
+}
 
 ScanRequest scan_request(const PlannedCommands& commands, const FieldSet& needed,
                          std::int64_t now_ns) {
@@ -267,11 +273,10 @@ ScanRequest scan_request(const PlannedCommands& commands, const FieldSet& needed
   for (const PlannedCommand& planned : commands) {
     const spl2::Command& command = planned.command;
     if (!is_filter(command)) break;
-    if (const auto* search = as<spl2::SearchCommand>(command))
-      for (std::string& literal : required_literals(*search->expr))
-        request.raw_contains.push_back(std::move(literal));
-    if (const auto* search = as<spl2::SearchCommand>(command))
+    if (const auto* search = as<spl2::SearchCommand>(command)) {
+      request.raw_contains.append_range(required_literals(*search->expr));
       narrow(*search->expr, now_ns, request);
+    }
     if (const auto* where = as<spl2::WhereCommand>(command)) {
       narrow(*where->expr, now_ns, request);
       require_landmark(*where->expr, request);

@@ -31,6 +31,12 @@ bool is_filter(const spl2::Command& command);
 bool keeps_row_count(const spl2::Command& command);
 // Whether a filter that reads `read` gives the same rows before `command` as behind it.
 bool commutes(const FieldSet& read, const spl2::Command& command);
+// The same for a filter on `_time`.
+bool commutes_with_time(const spl2::Command& command);
+
+// If `term` is a bound such as `earliest=` becomes, narrows the range to it and returns true.
+bool take_time_bound(const spl2::SearchExpr& term, std::int64_t now_ns, std::int64_t& from_ns,
+                     std::int64_t& to_ns);
 
 // Constant conditions: `where true` goes; after `where false` nothing is read (head 0).
 void fold_conditions(PlannedCommands& commands, std::int64_t now_ns);

@@ -19,11 +19,6 @@ namespace {
 
 using Join = RowCondition::Join;
 
-std::vector<std::string> stored_list(const FieldSet& read) {
-  const std::set<std::string> stored = stored_fields(read);
-  return {stored.begin(), stored.end()};
-}
-
 // --- search
 
 // Of literals with several lines the first one counts, a set for each line.

@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include <ranges>
 #include "query/engine/plan/command_descriptor.h"
 #include "query/engine/plan/matched_fields.h"
 #include "query/engine/plan/row_condition.h"
@@ -24,11 +25,11 @@ std::set<std::string> stored_fields(const FieldSet& read) {
   return stored;
 }
 
-namespace {
-
-std::vector<std::string> list_of(const std::set<std::string>& fields) {
-  return {fields.begin(), fields.end()};
+std::vector<std::string> stored_list(const FieldSet& read) {
+  return std::ranges::to<std::vector>(stored_fields(read));
 }
+
+namespace {
 
 // --- search
 
@@ -46,7 +47,7 @@ void add(const spl2::SearchExpr& expr, std::int64_t now_ns, std::vector<ScanFilt
     for (const spl2::SearchPtr& arg : expr.args) add(*arg, now_ns, filters);
     return;
   }
-  filters.push_back({.fields = list_of(stored_fields(fields_of(expr))),
+  filters.push_back({.fields = stored_list(fields_of(expr)),
                      .keep = *make_search(expr, now_ns),
                      .ints = ints_of(expr, now_ns),
                      .text = spl2::to_text(expr),
@@ -93,7 +94,7 @@ void add(const spl2::Expr& expr, std::int64_t now_ns, std::vector<ScanFilter>& f
   if (compiled == nullptr) return;
   std::optional<RowCondition> parts = row_condition(expr, now_ns);
   filters.push_back(
-      {.fields = list_of(stored_fields(fields_of(expr))),
+      {.fields = stored_list(fields_of(expr)),
        .keep = make_where(std::move(compiled)),
        .ints = ints_of(expr, now_ns),
        .text = spl2::to_text(expr),
@@ -120,7 +121,7 @@ std::optional<ScanFilter> descriptor_filter(const spl2::Command& command, std::i
   Result<TransformPtr> keep = descriptor->build_transform(context);
   if (!keep) return std::nullopt;
   return ScanFilter{
-      .fields = list_of(stored_fields(read)), .keep = *std::move(keep), .text = descriptor->text()};
+      .fields = stored_list(read), .keep = *std::move(keep), .text = descriptor->text()};
 }
 
 std::vector<ScanFilter> scan_filters(const PlannedCommands& commands, std::int64_t now_ns) {
@@ -143,7 +144,7 @@ std::vector<ScanFilter> scan_filters(const PlannedCommands& commands, std::int64
       if (parts && regex->negated)
         parts = RowCondition{.join = RowCondition::Join::kNot, .parts = {*std::move(parts)}};
       filters.push_back(
-          {.fields = list_of(stored_fields(fields_before(planned.command, {}))),
+          {.fields = stored_list(fields_before(planned.command, {})),
            .keep = std::move(*keep),
            .text = spl2::to_text(planned.command),
            .matched = matched_fields(*regex),

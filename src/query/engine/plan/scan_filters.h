@@ -20,6 +20,7 @@ bool has_all_parts_as_filters(const spl2::Expr& condition, std::int64_t now_ns);
 
 // What a source has to read for these.
 std::set<std::string> stored_fields(const FieldSet& read);
+std::vector<std::string> stored_list(const FieldSet& read);
 
 // Of a descriptor that filters and declares the fields it reads.
 std::optional<ScanFilter> descriptor_filter(const spl2::Command& command, std::int64_t now_ns);

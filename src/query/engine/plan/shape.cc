@@ -9,9 +9,7 @@ namespace {
 
 void add_column(Shape& shape, const std::string& name) {
   shape.made.insert(name);
-  if (!shape.columns) return;
-  if (std::find(shape.columns->begin(), shape.columns->end(), name) == shape.columns->end())
-    shape.columns->push_back(name);
+  if (shape.columns && !std::ranges::contains(*shape.columns, name)) shape.columns->push_back(name);
 }
 
 // Rows of either shape may come: columns are fixed only if they are in both, type is the one that
@@ -55,38 +53,26 @@ struct After {
 
   void operator()(const auto& /*node*/) { declared(); }
   void operator()(const spl2::FieldsCommand& command) {
-    const bool globs = std::any_of(command.fields.begin(), command.fields.end(),
-                                   [](const auto& f) { return f.glob; });
+    const bool globs = std::ranges::any_of(command.fields, &spl2::FieldName::glob);
+    if (globs) shape.columns.reset();
     if (command.remove) {
-      for (const spl2::FieldName& field : command.fields) shape.made.erase(field.name);
-      if (globs) {
-        shape.columns.reset();
-      } else if (shape.columns) {
-        std::erase_if(*shape.columns, [&](const std::string& name) {
-          return std::any_of(command.fields.begin(), command.fields.end(),
-                             [&](const auto& f) { return f.name == name; });
-        });
+      for (const spl2::FieldName& field : command.fields) {
+        shape.made.erase(field.name);
+        if (shape.columns) std::erase(*shape.columns, field.name);
       }
-      return;
+    } else if (!globs) {
+      shape.columns.emplace();
+      for (const spl2::FieldName& field : command.fields) add_column(shape, field.name);
     }
-    if (globs) {
-      shape.columns.reset();
-      return;
-    }
-    shape.columns.emplace();
-    for (const spl2::FieldName& field : command.fields) add_column(shape, field.name);
   }
   void operator()(const spl2::RenameCommand& command) {
     if (shape.columns) {
       std::vector<std::string> renamed;
       for (const std::string& name : *shape.columns) {
-        const auto pair = std::find_if(command.pairs.begin(), command.pairs.end(),
-                                       [&](const auto& p) { return p.from == name; });
-        const auto replaced = std::find_if(command.pairs.begin(), command.pairs.end(),
-                                           [&](const auto& p) { return p.to == name; });
+        const auto pair = std::ranges::find(command.pairs, name, &spl2::RenameCommand::Pair::from);
         if (pair != command.pairs.end())
           renamed.push_back(pair->to);
-        else if (replaced == command.pairs.end())
+        else if (!std::ranges::contains(command.pairs, name, &spl2::RenameCommand::Pair::to))
           renamed.push_back(name);
       }
       shape.columns = std::move(renamed);

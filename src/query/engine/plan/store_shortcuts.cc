@@ -97,9 +97,8 @@ std::optional<ScanLimit> with_key_steps(ScanLimit limit, const PlannedCommands& 
     of_first = fields_before(before[i].command, std::move(of_first));
   }
   if (read.all()) return std::nullopt;
-  const std::set<std::string> stored = stored_fields(read);
-  limit.step_fields = {stored.begin(), stored.end()};
-  for (const std::string& field : stored_fields(of_first)) limit.first_key_fields.push_back(field);
+  limit.step_fields = stored_list(read);
+  limit.first_key_fields = stored_list(of_first);
   limit.step_matched = matched_fields(before, keys);
   return limit;
 }

@@ -14,51 +14,33 @@ namespace lynxdb::query {
 namespace {
 
 // A transform from each command that has one; null for the others.
-struct ToTransform {
-  const CompileContext& context;
-
-  template <typename T>
-  Result<TransformPtr> operator()(const T&) const {
-    return TransformPtr();
-  }
-  Result<TransformPtr> operator()(const spl2::SearchCommand& command) const {
-    return make_search(*command.expr, context.now_ns);
-  }
-  Result<TransformPtr> operator()(const spl2::WhereCommand& command) const {
-    return make_where(TRY(compile(*command.expr, context.now_ns, context.upstream_columns)));
-  }
-  Result<TransformPtr> operator()(const spl2::EvalCommand& command) const {
+Result<TransformPtr> transform_of_node(const spl2::Command& command,
+                                       const CompileContext& context) {
+  const spl2::CommandNode* const node = &command.node;
+  if (const auto* search = std::get_if<spl2::SearchCommand>(node))
+    return make_search(*search->expr, context.now_ns);
+  if (const auto* where = std::get_if<spl2::WhereCommand>(node))
+    return make_where(TRY(compile(*where->expr, context.now_ns, context.upstream_columns)));
+  if (const auto* eval = std::get_if<spl2::EvalCommand>(node)) {
     std::vector<EvalAssignment> assignments;
     std::set<std::string> upstream = context.upstream_columns;
-    for (const auto& assignment : command.assignments) {
+    for (const auto& assignment : eval->assignments) {
       assignments.push_back(
           {assignment.field, TRY(compile(*assignment.expr, context.now_ns, upstream))});
       upstream.insert(assignment.field);
     }
     return make_eval(std::move(assignments));
   }
-  Result<TransformPtr> operator()(const spl2::FieldsCommand& command) const {
-    return make_fields(command);
-  }
-  Result<TransformPtr> operator()(const spl2::RenameCommand& command) const {
-    return make_rename(command);
-  }
-  Result<TransformPtr> operator()(const spl2::RexCommand& command) const {
-    return make_rex(command);
-  }
-  Result<TransformPtr> operator()(const spl2::DescriptorCommand& command) const {
-    return descriptor_of(command).build_transform(context);
-  }
-  Result<TransformPtr> operator()(const spl2::LookupCommand& command) const {
-    return make_lookup(command, context.lookups, context.command_span);
-  }
-  Result<TransformPtr> operator()(const spl2::RegexCommand& command) const {
-    return make_regex(command);
-  }
-  Result<TransformPtr> operator()(const spl2::BinCommand& command) const {
-    return make_bin(command);
-  }
-};
+  if (const auto* fields = std::get_if<spl2::FieldsCommand>(node)) return make_fields(*fields);
+  if (const auto* rename = std::get_if<spl2::RenameCommand>(node)) return make_rename(*rename);
+  if (const auto* rex = std::get_if<spl2::RexCommand>(node)) return make_rex(*rex);
+  if (const auto* regex = std::get_if<spl2::RegexCommand>(node)) return make_regex(*regex);
+  if (const auto* bin = std::get_if<spl2::BinCommand>(node)) return make_bin(*bin);
+  if (const auto* lookup = std::get_if<spl2::LookupCommand>(node))
+    return make_lookup(*lookup, context.lookups, context.command_span);
+  const CommandDescriptor* descriptor = find_descriptor(command);
+  return descriptor != nullptr ? descriptor->build_transform(context) : TransformPtr();
+}
 
 struct ToStage {
   const CompileContext& context;
@@ -72,28 +54,19 @@ struct ToStage {
   }
 };
 
-struct Check {
-  const CompileContext& context;
-  Execution& execution;
-
-  template <typename T>
-  Result<> operator()(const T&) const {
-    return {};
-  }
-  Result<> operator()(const spl2::DescriptorCommand& command) const {
-    if (command.descriptor->traits().input != spl2::Traits::Input::kManyRows) return {};
-    TRY(descriptor_of(command).build_operator(make_multisearch({}, execution), context, execution));
-    return {};
-  }
-  Result<> operator()(const spl2::EventstatsCommand& command) const {
-    TRY(make_eventstats(make_multisearch({}, execution), command, context, execution));
-    return {};
-  }
-  Result<> operator()(const spl2::StreamstatsCommand& command) const {
-    TRY(make_streamstats(make_multisearch({}, execution), command, context, execution));
-    return {};
-  }
-};
+// Builds the operators that can refuse their command, without any rows.
+Result<OperatorPtr> try_operator(const spl2::Command& command, const CompileContext& context,
+                                 Execution& execution) {
+  OperatorPtr none = make_multisearch({}, execution);
+  if (const auto* eventstats = std::get_if<spl2::EventstatsCommand>(&command.node))
+    return make_eventstats(std::move(none), *eventstats, context, execution);
+  if (const auto* streamstats = std::get_if<spl2::StreamstatsCommand>(&command.node))
+    return make_streamstats(std::move(none), *streamstats, context, execution);
+  const CommandDescriptor* descriptor = find_descriptor(command);
+  if (descriptor == nullptr || descriptor->traits().input != spl2::Traits::Input::kManyRows)
+    return none;
+  return descriptor->build_operator(std::move(none), context, execution);
+}
 
 }  // namespace
 
@@ -102,7 +75,7 @@ Result<TransformPtr> compile_transform(const spl2::Command& command,
   // Only a running query replaces the placeholders; as they are, they would match everything.
   if (!command.inner.empty())
     return Error{ErrorCode::kInvalidArgument, "a subsearch cannot be used here"};
-  TransformPtr transform = TRY(std::visit(ToTransform{context}, command.node));
+  TransformPtr transform = TRY(transform_of_node(command, context));
   LYNXDB_CHECK(transform != nullptr);
   return transform;
 }
@@ -119,10 +92,10 @@ Result<> check_command(const spl2::Command& command, const CompileContext& conte
   if (spl2::looks_up_rows(command)) return {};
   if (execution.lookups != nullptr && spl2::traits_of(command).writes())
     return execution.lookups->check_write(command);
-  if (is_transform(command))
-    TRY(placed(std::visit(ToTransform{context}, command.node), command.span));
+  if (is_transform(command)) TRY(placed(transform_of_node(command, context), command.span));
   if (is_aggregating(command)) TRY(placed(compile_stage(command, context), command.span));
-  return placed(std::visit(Check{context, execution}, command.node), command.span);
+  TRY(placed(try_operator(command, context, execution), command.span));
+  return {};
 }
 
 }  // namespace lynxdb::query

@@ -77,8 +77,7 @@ Result<OperatorPtr> open_rereading(const spl2::ContextCommand& command, const Re
   while (const std::optional<EventBatch> batch = TRY(rows->next())) around->add_events(*batch);
   around->narrow();
 
-  const std::set<std::string> stored = stored_fields(place);
-  reading.filter = {.fields = {stored.begin(), stored.end()}, .keep = around, .text = "context"};
+  reading.filter = {.fields = stored_list(place), .keep = around, .text = "context"};
   reading.needed = parts.before.needed;
   std::vector<TransformPtr> filters = {
       make_time_range(parts.before.range.from_ns, parts.before.range.to_ns)};

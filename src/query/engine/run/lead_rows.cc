@@ -168,10 +168,8 @@ Result<> add_other_onsets(const Overview& overview, bool has_first, std::size_t 
 
 // Whether a part of the time range gives the same events as the whole has at that time, for less.
 bool can_narrow(const Rereading& parts) {
-  FieldSet time;
-  time.add(event::kTime);
   const auto keeps_times = [&](const spl2::Command& command) {
-    return is_transform(command) && (is_filter(command) || commutes(time, command));
+    return is_transform(command) && (is_filter(command) || commutes_with_time(command));
   };
   return parts.options.newest_first && std::ranges::all_of(parts.before.commands, keeps_times) &&
          std::ranges::none_of(parts.sources, &spl2::SourceName::cte);
@@ -179,13 +177,11 @@ bool can_narrow(const Rereading& parts) {
 
 // When the events should have gone on until: the end of a range that the user chose on a store.
 std::int64_t expected_end_ns(const Rereading& parts) {
-  FieldSet time;
-  time.add(event::kTime);
   // Only a search tells the scan how it narrows the range.
   const auto keeps_range = [&](const spl2::Command& command) {
     return std::holds_alternative<spl2::SearchCommand>(command.node) ||
            (is_transform(command) && !fields_before(command, {}).may_read(event::kTime) &&
-            (is_filter(command) || commutes(time, command)));
+            (is_filter(command) || commutes_with_time(command)));
   };
   if (!parts.options.newest_first || !std::ranges::all_of(parts.before.commands, keeps_range))
     return INT64_MIN;

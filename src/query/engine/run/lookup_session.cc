@@ -58,51 +58,44 @@ std::vector<LookupOutput> spelled_outputs(const spl2::LookupCommand& command,
   return outputs;
 }
 
-class LookupTransform final : public Transform {
- public:
-  // Without an index nothing matches.
-  LookupTransform(spl2::LookupCommand command, std::shared_ptr<const lookups::LookupIndex> index,
-                  Execution& execution)
-      : command_(std::move(command)), index_(std::move(index)), execution_(execution) {
-    for (const LookupOutput& output : command_.outputs)
-      if (!output.glob)
-        fields_.push_back({output.field,
-                           index_ ? index_->outputs[fields_.size()] : event::Column::nulls(0),
-                           output.only_new});
+bool has_gaps_in_lists(const lookups::Matches& matches,
+                       const std::vector<lookups::MatchedField>& fields) {
+  for (std::size_t row = 0; matches.has_several() && row < matches.first().size(); ++row) {
+    if (matches.of(row).size() < 2) continue;
+    for (const lookups::MatchedField& field : fields)
+      for (const std::uint32_t match : matches.of(row))
+        if (field.values->is_null(match)) return true;
   }
+  return false;
+}
 
-  Result<event::EventBatch> apply(event::EventBatch batch) const override {
-    std::vector<event::ColumnPtr> values;
-    for (const auto& key : command_.keys) values.push_back(resolve_field(batch, key.field));
-    const lookups::Matches matches =
-        index_ ? TRY(lookups::match_with_local_numbers(index_->matcher, values, command_.max,
-                                                       execution_.memory))
-               : lookups::Matches(batch.rows());
-    if (fields_.size() > 1 && has_gaps_in_lists(matches))
-      execution_.hints.add(
-          "lookup found several rows and left their empty cells out of the lists, so the lists may "
-          "not line up; max=1 keeps only the first row");
-    TRY(lookups::set_matched_fields(fields_, matches, execution_.memory, batch));
-    return batch;
-  }
-  std::string_view command() const override { return "lookup"; }
-
- private:
-  bool has_gaps_in_lists(const lookups::Matches& matches) const {
-    for (std::size_t row = 0; matches.has_several() && row < matches.first().size(); ++row) {
-      if (matches.of(row).size() < 2) continue;
-      for (const lookups::MatchedField& field : fields_)
-        for (const std::uint32_t match : matches.of(row))
-          if (field.values->is_null(match)) return true;
-    }
-    return false;
-  }
-
-  const spl2::LookupCommand command_;
-  const std::shared_ptr<const lookups::LookupIndex> index_;
-  Execution& execution_;
-  std::vector<lookups::MatchedField> fields_;
-};
+// Without an index nothing matches.
+TransformPtr lookup_transform(const spl2::LookupCommand& command,
+                              const std::shared_ptr<const lookups::LookupIndex>& index,
+                              Execution& execution) {
+  std::vector<lookups::MatchedField> fields;
+  for (const LookupOutput& output : command.outputs)
+    if (!output.glob)
+      fields.push_back({output.field,
+                        index ? index->outputs[fields.size()] : event::Column::nulls(0),
+                        output.only_new});
+  return make_transform(
+      "lookup", [=, &execution](event::EventBatch batch) -> Result<event::EventBatch> {
+        std::vector<event::ColumnPtr> values;
+        for (const auto& key : command.keys) values.push_back(resolve_field(batch, key.field));
+        const lookups::Matches matches =
+            index ? TRY(lookups::match_with_local_numbers(index->matcher, values, command.max,
+                                                          execution.memory))
+                  : lookups::Matches(batch.rows());
+        if (fields.size() > 1 && has_gaps_in_lists(matches, fields))
+          execution.hints.add(
+              "lookup found several rows and left their empty cells out of the lists, so the lists "
+              "may "
+              "not line up; max=1 keeps only the first row");
+        TRY(lookups::set_matched_fields(fields, matches, execution.memory, batch));
+        return batch;
+      });
+}
 
 // Holds one block at a time.
 OperatorPtr table_rows(const lookups::TablePtr& table, const FieldSet& needed,
@@ -191,7 +184,7 @@ Result<TransformPtr> LookupSession::compile(spl2::LookupCommand command, spl2::S
   TRY(bind(command, FieldSet::everything(), span));
   const lookups::Table& table = *tables_by_name_[command.table];
   if (table.columns().empty() || command.has_globs())
-    return TransformPtr(std::make_shared<LookupTransform>(std::move(command), nullptr, execution_));
+    return lookup_transform(command, nullptr, execution_);
   lookups::IndexSpec spec;
   std::string name = command.table;
   for (const auto& key : command.keys) {
@@ -204,7 +197,7 @@ Result<TransformPtr> LookupSession::compile(spl2::LookupCommand command, spl2::S
   auto& index = indexes_[fmt::format("{} {}", name, spec.outputs)];
   const MeterScope suspended(nullptr);  // Indexes are shared.
   if (index == nullptr) index = TRY(lookups::load_index(table, spec, execution_, memory_));
-  return TransformPtr(std::make_shared<LookupTransform>(std::move(command), index, execution_));
+  return lookup_transform(command, index, execution_);
 }
 
 Result<TransformPtr> LookupSession::compile(const spl2::IplocationCommand& command) {

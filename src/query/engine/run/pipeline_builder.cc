@@ -85,6 +85,14 @@ bool computes_in_turns(const spl2::Command& command) {
          !is_logql_collapse(command) && !spl2::traits_of(command).writes();
 }
 
+// Counts the rows that workers feed to an aggregation.
+TransformPtr input_counter(const StepCountersPtr& counters) {
+  return make_transform([counters](EventBatch batch) {
+    counters->rows_in += batch.rows();
+    return batch;
+  });
+}
+
 }  // namespace
 
 PipelineBuilder::PipelineBuilder(std::shared_ptr<const spl2::Query> query,
@@ -266,7 +274,7 @@ Result<OpenShard> PipelineBuilder::open_main_shard() {
   options.describes_shards = false;
   OpenShard shard = TRY(open_shard(
       TRY(make_plan(*query_->main, options, {.level = query_->level, .is_fragment = true}))));
-  shard.transforms.push_back(std::make_shared<InputCounter>(profile_.add_step("groups", "shard")));
+  shard.transforms.push_back(input_counter(profile_.add_step("groups", "shard")));
   return shard;
 }
 
@@ -416,11 +424,7 @@ OperatorPtr PipelineBuilder::aggregate(const Plan& plan, std::size_t place, Open
   if (watch != nullptr) shard.transforms.push_back(watch);
   const StepCountersPtr counters =
       step(command, place == plan.transforms ? "shard + coordinator" : "coordinator");
-  // Counts the rows that workers feed to the aggregation.
-  shard.transforms.push_back(make_transform([counters](EventBatch batch) {
-    counters->rows_in += batch.rows();
-    return batch;
-  }));
+  shard.transforms.push_back(input_counter(counters));
   shard.steps.push_back(counters);
   if (shard.remote != nullptr)
     shard.remote->count_steps_with(std::bind_front(add_step_rows, shard.steps));

@@ -170,11 +170,9 @@ std::shared_ptr<const SeriesWatch> watch_series(const Plan& plan, std::int64_t n
   const std::string& function = timechart->aggregates.front().function;
   if (function != "count" && function != "sum") return nullptr;
   // Rows that have lost their time count for no series.
-  FieldSet time;
-  time.add(event::kTime);
   for (const PlannedCommand& before : std::span(plan.commands).first(plan.transforms))
     if (!is_cheap(before.command) ||
-        (!is_filter(before.command) && !commutes(time, before.command)))
+        (!is_filter(before.command) && !commutes_with_time(before.command)))
       return nullptr;
   if (!is_cheap(*timechart->by->expr)) return nullptr;
   Result<ExpressionPtr> series =

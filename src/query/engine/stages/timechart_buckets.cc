@@ -83,10 +83,8 @@ Result<std::vector<std::int64_t>> BucketChoice::choose(Hints& hints) {
     hints.add(fmt::format("timechart: a span of {} would give more than {} buckets; using {}",
                           options_.span->text, kBucketsMax, span().text));
   if (gaps_ > 0) {
-    std::string from;
-    std::string to;
-    event::append_timestamp(largest_.from, from);
-    event::append_timestamp(largest_.to, to);
+    const std::string from = event::text(event::ValueView::timestamp(largest_.from));
+    const std::string to = event::text(event::ValueView::timestamp(largest_.to));
     hints.add(fmt::format(
         "timechart leaves out empty buckets where events are far apart, as "
         "between {} and {}{}",
@@ -111,10 +109,8 @@ void BucketChoice::hint_at_stray(Hints& hints) const {
     return static_cast<double>(b) - static_cast<double>(a) > apart;
   });
   if (before == starts_.end()) return;
-  std::string from;
-  std::string to;
-  event::append_timestamp(*before, from);
-  event::append_timestamp(*std::next(before), to);
+  const std::string from = event::text(event::ValueView::timestamp(*before));
+  const std::string to = event::text(event::ValueView::timestamp(*std::next(before)));
   hints.add(fmt::format(
       "timechart: no events between {} and {}; cont=false leaves empty buckets out", from, to));
 }

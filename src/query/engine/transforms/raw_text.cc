@@ -108,10 +108,7 @@ class RawTextMatcher final : public SearchMatcher, private ScalarCondition {
 
   void filter(const event::EventBatch& batch, RowMask& mask) const override {
     const event::ColumnPtr* raw = batch.find(event::kRaw);
-    if (raw == nullptr) {
-      mask = RowMask(mask.rows(), false);
-      return;
-    }
+    if (raw == nullptr) return mask.keep_stretch(0, 0);
     const event::ColumnPtr* attached = batch.find(event::kAttachedValues);
     if (attached == nullptr) return keep_matching(**raw, mask);
     RowMask others = mask;

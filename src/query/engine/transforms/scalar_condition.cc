@@ -85,10 +85,7 @@ bool ScalarCondition::scalar(event::ValueView value) const {
 
 void keep_present(const event::Column& column, RowMask& mask) {
   LYNXDB_DCHECK(column.size() == mask.rows());
-  if (column.kind() == event::Kind::kNull) {
-    for (std::size_t i = 0; i < mask.word_count(); ++i) mask.and_word(i, 0);
-    return;
-  }
+  if (column.kind() == event::Kind::kNull) return mask.keep_stretch(0, 0);
   if (column.kind() == event::Kind::kMixed) {
     mask.filter([&](std::size_t row) { return !column.is_null(row); });
     return;

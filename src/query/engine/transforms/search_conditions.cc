@@ -99,16 +99,8 @@ IntRange ints_that_fit(spl2::Op op, ValueView bound) {
   const double value = bound.as_float();
   const bool integral = value == std::floor(value) && value >= -kTwoTo63 && value < kTwoTo63;
   if (integral) return ints_that_fit(op, static_cast<std::int64_t>(value));
-  switch (op) {
-    case spl2::Op::kLt:
-    case spl2::Op::kLe:
-      return ints_below(value);
-    case spl2::Op::kGt:
-    case spl2::Op::kGe:
-      return ints_above(value);
-    default:
-      return kNoInts;
-  }
+  if (op == spl2::Op::kLt || op == spl2::Op::kLe) return ints_below(value);
+  return op == spl2::Op::kGt || op == spl2::Op::kGe ? ints_above(value) : kNoInts;
 }
 
 // Nullopt for an int that no float is.

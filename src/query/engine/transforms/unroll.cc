@@ -5,6 +5,8 @@
 #include <numeric>
 #include <utility>
 
+#include <functional>
+#include "query/engine/rows/from_function.h"
 #include "query/engine/transforms/transforms.h"
 #include "query/execution/expression_memory.h"
 #include "query/expression/nodes/field.h"
@@ -126,102 +128,93 @@ std::size_t bytes_of_copy(event::ValueView value) {
   return value.type() == event::Type::kString ? value.as_string().size() : 0;
 }
 
-class UnrollTransform final : public Transform {
- public:
-  explicit UnrollTransform(std::string field) : field_(std::move(field)) {}
+Error too_many_unrolled(const event::EventBatch& batch) {
+  return {ErrorCode::kOutOfBudget,
+          "unroll: " + std::to_string(batch.rows()) + " events give more than " +
+              std::to_string(kUnrolledRowsMax) + " rows",
+          "filter the events before unroll"};
+}
 
-  Result<event::EventBatch> apply(event::EventBatch batch) const override {
-    const event::ColumnPtr column = resolve_field(batch, field_);
-    if (!any_to_unroll(*column)) return batch;
-    std::vector<const event::Column*> copied;
-    for (const auto& other : batch.fields()) {
-      const event::Kind kind = other.column->kind();
-      if (other.name != field_ && (kind == event::Kind::kList || kind == event::Kind::kMixed))
-        copied.push_back(other.column.get());
-    }
-    if (column->kind() == event::Kind::kList && copied.empty())
-      return unroll_lists(std::move(batch), *column);
-    UnrolledRows rows(field_);
-    simdjson::dom::parser parser;
-    for (std::uint32_t row = 0; row < batch.rows(); ++row) {
-      const std::size_t before = rows.size();
-      add_row(row, column->view(row), parser, rows);
-      // What one row takes, apart from its own value.
-      std::size_t row_bytes = batch.field_count() * sizeof(std::string_view);
-      for (const event::Column* other : copied) row_bytes += bytes_of_copy(other->view(row));
-      if (!take_expression_memory((rows.size() - before) * row_bytes)) return event::EventBatch();
-      if (rows.size() > kUnrolledRowsMax) return too_many_rows(batch);
-    }
-    // Each member is a column of all rows.
-    if (!take_expression_memory(rows.size() * rows.member_count() * sizeof(event::Value)))
-      return event::EventBatch();
-    return std::move(rows).apply_to(std::move(batch));
+// The elements of a column of lists are a column already.
+Result<event::EventBatch> unroll_lists(event::EventBatch batch, const event::Column& lists,
+                                       const std::string& field) {
+  const std::span<const std::uint32_t> offsets = lists.offsets();
+  const std::size_t nulls = lists.null_count();
+  const std::size_t size = offsets[batch.rows()] - offsets[0] + nulls;
+  if (size > kUnrolledRowsMax) return too_many_unrolled(batch);
+  if (!take_expression_memory(size * batch.field_count() * sizeof(std::string_view)))
+    return event::EventBatch();
+  std::vector<std::uint32_t> sources(size);
+  std::vector<std::uint32_t> elements(nulls == 0 ? 0 : size, event::kNoRow);
+  // Each row marks where it begins, and the others follow by sum: lists have any length, and a
+  // loop over each would often end where the processor does not expect it.
+  for (std::size_t row = 1, at = 0; row < batch.rows(); ++row)
+    sources[at += std::max(offsets[row] - offsets[row - 1], 1U)] = 1;
+  std::partial_sum(sources.begin(), sources.end(), sources.begin());
+  for (std::uint32_t i = 0, next = offsets[0]; i < elements.size(); ++i)
+    if (next < offsets[sources[i] + 1]) elements[i] = next++;
+  return repeat_rows(std::move(batch), sources, field,
+                     nulls == 0 ? event::slice(lists.elements(), offsets[0], size)
+                                : event::take(lists.elements(), elements));
+}
+
+bool any_to_unroll(const event::Column& column) {
+  for (std::size_t row = 0; row < column.size(); ++row) {
+    const event::ValueView value = column.view(row);
+    if (value.type() == event::Type::kList || may_be_array(value)) return true;
   }
-  std::string_view command() const override { return "unroll"; }
+  return false;
+}
 
- private:
-  static Error too_many_rows(const event::EventBatch& batch) {
-    return {ErrorCode::kOutOfBudget,
-            "unroll: " + std::to_string(batch.rows()) + " events give more than " +
-                std::to_string(kUnrolledRowsMax) + " rows",
-            "filter the events before unroll"};
+void add_unrolled(std::uint32_t row, event::ValueView value, simdjson::dom::parser& parser,
+                  UnrolledRows& rows) {
+  if (value.type() == event::Type::kList) {
+    for (std::size_t i = 0; i < value.list_size(); ++i) rows.add(row, value.list_at(i));
+    return;
   }
-
-  // The elements of a column of lists are a column already.
-  Result<event::EventBatch> unroll_lists(event::EventBatch batch,
-                                         const event::Column& lists) const {
-    const std::span<const std::uint32_t> offsets = lists.offsets();
-    const std::size_t nulls = lists.null_count();
-    const std::size_t size = offsets[batch.rows()] - offsets[0] + nulls;
-    if (size > kUnrolledRowsMax) return too_many_rows(batch);
-    if (!take_expression_memory(size * batch.field_count() * sizeof(std::string_view)))
-      return event::EventBatch();
-    std::vector<std::uint32_t> sources(size);
-    std::vector<std::uint32_t> elements(nulls == 0 ? 0 : size, event::kNoRow);
-    // Each row marks where it begins, and the others follow by sum: lists have any length, and a
-    // loop over each would often end where the processor does not expect it.
-    for (std::size_t row = 1, at = 0; row < batch.rows(); ++row)
-      sources[at += std::max(offsets[row] - offsets[row - 1], 1U)] = 1;
-    std::partial_sum(sources.begin(), sources.end(), sources.begin());
-    for (std::uint32_t i = 0, next = offsets[0]; i < elements.size(); ++i)
-      if (next < offsets[sources[i] + 1]) elements[i] = next++;
-    return repeat_rows(std::move(batch), sources, field_,
-                       nulls == 0 ? event::slice(lists.elements(), offsets[0], size)
-                                  : event::take(lists.elements(), elements));
+  simdjson::dom::array array;
+  if (may_be_array(value) &&
+      parser.parse(value.as_string().data(), value.as_string().size()).get(array) ==
+          simdjson::SUCCESS &&
+      array.size() > 0) {
+    for (const simdjson::dom::element element : array) rows.add(row, element);
+    return;
   }
+  rows.add(row, value);
+}
 
-  static bool any_to_unroll(const event::Column& column) {
-    for (std::size_t row = 0; row < column.size(); ++row) {
-      const event::ValueView value = column.view(row);
-      if (value.type() == event::Type::kList || may_be_array(value)) return true;
-    }
-    return false;
+Result<event::EventBatch> unrolled(const std::string& field, event::EventBatch batch) {
+  const event::ColumnPtr column = resolve_field(batch, field);
+  if (!any_to_unroll(*column)) return batch;
+  std::vector<const event::Column*> copied;
+  for (const auto& other : batch.fields()) {
+    const event::Kind kind = other.column->kind();
+    if (other.name != field && (kind == event::Kind::kList || kind == event::Kind::kMixed))
+      copied.push_back(other.column.get());
   }
-
-  static void add_row(std::uint32_t row, event::ValueView value, simdjson::dom::parser& parser,
-                      UnrolledRows& rows) {
-    if (value.type() == event::Type::kList) {
-      for (std::size_t i = 0; i < value.list_size(); ++i) rows.add(row, value.list_at(i));
-      return;
-    }
-    simdjson::dom::array array;
-    if (may_be_array(value) &&
-        parser.parse(value.as_string().data(), value.as_string().size()).get(array) ==
-            simdjson::SUCCESS &&
-        array.size() > 0) {
-      for (const simdjson::dom::element element : array) rows.add(row, element);
-      return;
-    }
-    rows.add(row, value);
+  if (column->kind() == event::Kind::kList && copied.empty())
+    return unroll_lists(std::move(batch), *column, field);
+  UnrolledRows rows(field);
+  simdjson::dom::parser parser;
+  for (std::uint32_t row = 0; row < batch.rows(); ++row) {
+    const std::size_t before = rows.size();
+    add_unrolled(row, column->view(row), parser, rows);
+    // What one row takes, apart from its own value.
+    std::size_t row_bytes = batch.field_count() * sizeof(std::string_view);
+    for (const event::Column* other : copied) row_bytes += bytes_of_copy(other->view(row));
+    if (!take_expression_memory((rows.size() - before) * row_bytes)) return event::EventBatch();
+    if (rows.size() > kUnrolledRowsMax) return too_many_unrolled(batch);
   }
-
-  std::string field_;
-};
+  // Each member is a column of all rows.
+  if (!take_expression_memory(rows.size() * rows.member_count() * sizeof(event::Value)))
+    return event::EventBatch();
+  return std::move(rows).apply_to(std::move(batch));
+}
 
 }  // namespace
 
 TransformPtr make_unroll(const spl2::UnrollCommand& command) {
-  return std::make_shared<UnrollTransform>(command.field);
+  return make_transform("unroll", std::bind_front(unrolled, command.field));
 }
 
 }  // namespace lynxdb::query

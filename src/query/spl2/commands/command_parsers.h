@@ -1,133 +1,111 @@
 // One parser per command, grouped by file; see CommandParser for the contract.
 #pragma once
 
-#include <string_view>
 #include <vector>
 
 #include "query/spl2/ast.h"
+#include "query/spl2/command_table.h"
 #include "query/spl2/syntax/context.h"
 
 namespace lynxdb::spl2 {
 
 // filter_commands.cc
-bool parse_search_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_where_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_regex_command(Context& context, std::string_view word, std::vector<Command>& commands);
+ParseCommand parse_search_command;
+ParseCommand parse_where_command;
+ParseCommand parse_regex_command;
 
 // field_commands.cc, rename_command.cc
-bool parse_eval_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_fields_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_rename_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_rex_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_fillnull_command(Context& context, std::string_view word,
-                            std::vector<Command>& commands);
-bool parse_unroll_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_bin_command(Context& context, std::string_view word, std::vector<Command>& commands);
+ParseCommand parse_eval_command;
+ParseCommand parse_fields_command;
+ParseCommand parse_rename_command;
+ParseCommand parse_rex_command;
+ParseCommand parse_fillnull_command;
+ParseCommand parse_unroll_command;
+ParseCommand parse_bin_command;
 
 // format_commands.cc
-bool parse_format_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_return_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_use_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_savedsearch_command(Context& context, std::string_view word,
-                               std::vector<Command>& commands);
+ParseCommand parse_format_command;
+ParseCommand parse_return_command;
+ParseCommand parse_use_command;
+ParseCommand parse_savedsearch_command;
 
 // row_commands.cc
-bool parse_head_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_sort_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_uniq_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_dedup_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_reverse_command(Context& context, std::string_view word, std::vector<Command>& commands);
+ParseCommand parse_head_command;
+ParseCommand parse_sort_command;
+ParseCommand parse_uniq_command;
+ParseCommand parse_dedup_command;
+ParseCommand parse_reverse_command;
 
 // group_commands.cc, stats_commands.cc, transaction_command.cc
-bool parse_stats_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_eventstats_command(Context& context, std::string_view word,
-                              std::vector<Command>& commands);
-bool parse_streamstats_command(Context& context, std::string_view word,
-                               std::vector<Command>& commands);
-bool parse_timechart_command(Context& context, std::string_view word,
-                             std::vector<Command>& commands);
-bool parse_xyseries_command(Context& context, std::string_view word,
-                            std::vector<Command>& commands);
-bool parse_transaction_command(Context& context, std::string_view word,
-                               std::vector<Command>& commands);
+ParseCommand parse_stats_command;
+ParseCommand parse_eventstats_command;
+ParseCommand parse_streamstats_command;
+ParseCommand parse_timechart_command;
+ParseCommand parse_xyseries_command;
+ParseCommand parse_transaction_command;
 
 // top_command.cc, chart_command.cc
-bool parse_top_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_chart_command(Context& context, std::string_view word, std::vector<Command>& commands);
+ParseCommand parse_top_command;
+ParseCommand parse_chart_command;
 
 // table_commands.cc
-bool parse_totals_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_transpose_command(Context& context, std::string_view word,
-                             std::vector<Command>& commands);
-bool parse_accum_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_delta_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_filldown_command(Context& context, std::string_view word,
-                            std::vector<Command>& commands);
+ParseCommand parse_totals_command;
+ParseCommand parse_transpose_command;
+ParseCommand parse_accum_command;
+ParseCommand parse_delta_command;
+ParseCommand parse_filldown_command;
 
 // convert_command.cc, eval_commands.cc, text_commands.cc
-bool parse_convert_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_makemv_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_nomv_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_replace_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_strcat_command(Context& context, std::string_view word, std::vector<Command>& commands);
+ParseCommand parse_convert_command;
+ParseCommand parse_makemv_command;
+ParseCommand parse_nomv_command;
+ParseCommand parse_replace_command;
+ParseCommand parse_strcat_command;
 // `rex` holds the script of mode=sed in place of a regex.
 bool add_sed_command(Context& context, const RexCommand& rex, std::vector<Command>& commands);
 
 // foreach_command.cc, map_search.cc, source_commands.cc
-bool parse_foreach_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_map_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_makeresults_command(Context& context, std::string_view word,
-                               std::vector<Command>& commands);
-bool parse_tstats_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_metadata_command(Context& context, std::string_view word,
-                            std::vector<Command>& commands);
+ParseCommand parse_foreach_command;
+ParseCommand parse_map_command;
+ParseCommand parse_makeresults_command;
+ParseCommand parse_tstats_command;
+ParseCommand parse_metadata_command;
 
 // append_commands.cc
-bool parse_append_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_appendcols_command(Context& context, std::string_view word,
-                              std::vector<Command>& commands);
-bool parse_appendpipe_command(Context& context, std::string_view word,
-                              std::vector<Command>& commands);
-bool parse_union_command(Context& context, std::string_view word, std::vector<Command>& commands);
+ParseCommand parse_append_command;
+ParseCommand parse_appendcols_command;
+ParseCommand parse_appendpipe_command;
+ParseCommand parse_union_command;
 
 // reshape_commands.cc
-bool parse_untable_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_mvcombine_command(Context& context, std::string_view word,
-                             std::vector<Command>& commands);
-bool parse_tojson_command(Context& context, std::string_view word, std::vector<Command>& commands);
+ParseCommand parse_untable_command;
+ParseCommand parse_mvcombine_command;
+ParseCommand parse_tojson_command;
 
 // annotate_commands.cc
-bool parse_addinfo_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_autoregress_command(Context& context, std::string_view word,
-                               std::vector<Command>& commands);
-bool parse_rangemap_command(Context& context, std::string_view word,
-                            std::vector<Command>& commands);
-bool parse_gauge_command(Context& context, std::string_view word, std::vector<Command>& commands);
+ParseCommand parse_addinfo_command;
+ParseCommand parse_autoregress_command;
+ParseCommand parse_rangemap_command;
+ParseCommand parse_gauge_command;
 // It only notes its format, which apply_field_formats() appends at the end of the pipeline.
-bool parse_fieldformat_command(Context& context, std::string_view word,
-                               std::vector<Command>& commands);
+ParseCommand parse_fieldformat_command;
 void apply_field_formats(Context& context, std::vector<Command>& commands);
 
 // log_commands.cc
-bool parse_patterns_command(Context& context, std::string_view word,
-                            std::vector<Command>& commands);
-bool parse_facets_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_compare_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_context_command(Context& context, std::string_view word, std::vector<Command>& commands);
+ParseCommand parse_patterns_command;
+ParseCommand parse_facets_command;
+ParseCommand parse_compare_command;
+ParseCommand parse_context_command;
 
 // lookup_commands.cc, write_commands.cc, iplocation_command.cc
-bool parse_lookup_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_inputlookup_command(Context& context, std::string_view word,
-                               std::vector<Command>& commands);
-bool parse_outputlookup_command(Context& context, std::string_view word,
-                                std::vector<Command>& commands);
-bool parse_collect_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_iplocation_command(Context& context, std::string_view word,
-                              std::vector<Command>& commands);
+ParseCommand parse_lookup_command;
+ParseCommand parse_inputlookup_command;
+ParseCommand parse_outputlookup_command;
+ParseCommand parse_collect_command;
+ParseCommand parse_iplocation_command;
 
 // combine_commands.cc
-bool parse_join_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_multisearch_command(Context& context, std::string_view word,
-                               std::vector<Command>& commands);
+ParseCommand parse_join_command;
+ParseCommand parse_multisearch_command;
 
 }  // namespace lynxdb::spl2

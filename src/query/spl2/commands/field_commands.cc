@@ -206,10 +206,8 @@ bool parse_fields_command(Context& context, std::string_view word, std::vector<C
   Cursor& cursor = context.cursor;
   FieldsCommand command;
   command.table = word == "table";
-  if (!command.table && cursor.accept('-'))
-    command.remove = true;
-  else if (!command.table)
-    cursor.accept('+');
+  command.remove = !command.table && cursor.accept('-');
+  if (!command.table && !command.remove) cursor.accept('+');
   if (!(context.splunk() ? read_splunk_fields(context, command)
                          : parse_field_list(context, true, "", command.fields)))
     return false;

@@ -106,11 +106,6 @@ void add_column_totals(Rewriter& out, const Totals& totals, Names columns) {
   out.table(columns);
 }
 
-// `f [AS g]`
-bool read_field_and_alias(Context& context, std::string& field, std::string& alias) {
-  return read_field(context, field) && parse_alias(context, alias);
-}
-
 }  // namespace
 
 bool parse_totals_command(Context& context, std::string_view word, std::vector<Command>& commands) {
@@ -180,7 +175,7 @@ bool parse_accum_command(Context& context, std::string_view, std::vector<Command
   Rewriter out(context, commands);
   std::string name;
   std::string alias;
-  if (!read_field_and_alias(context, name, alias)) return false;
+  if (!read_field(context, name) || !parse_alias(context, alias)) return false;
   const ExprPtr field = out.field(name);
   out.running(out.aggregate("sum", field, "_sum"));
   out.eval(alias.empty() ? name : alias,
@@ -198,7 +193,9 @@ bool parse_delta_command(Context& context, std::string_view word, std::vector<Co
   const auto read_option = [&] {
     return !at_option(context) || parse_option(context, word, {{"p", read_back}});
   };
-  if (!read_option() || !read_field_and_alias(context, name, alias) || !read_option()) return false;
+  if (!read_option() || !read_field(context, name) || !parse_alias(context, alias) ||
+      !read_option())
+    return false;
   // first() would pass over a null; a text that is no number makes the difference null.
   const ExprPtr earlier = out.call("coalesce", {out.field(name), out.value("none")});
   out.add("streamstats", StreamstatsCommand{back,

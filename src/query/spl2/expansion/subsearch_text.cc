@@ -4,13 +4,13 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <array>
 #include <map>
 #include <set>
 #include <span>
 
 #include "platform/base/text.h"
 #include "query/spl2/expansion/variables.h"
+#include "query/spl2/printer.h"
 #include "query/spl2/printing/name_printer.h"
 
 namespace lynxdb::spl2 {
@@ -131,14 +131,12 @@ std::string condition_text_of(const SubsearchRows& rows) {
 
 std::string comparison_text_of(const std::string& field, Op op,
                                const std::vector<Literal>& values) {
-  constexpr std::array<std::string_view, 7> kSigns = {"", "=", "!=", "<", "<=", ">", ">="};
   if (values.empty()) return op == Op::kNe ? splunk_name(field) + "=*" : FormatCommand().if_empty;
   std::vector<std::string> texts;
   texts.reserve(values.size());
   for (const Literal& value : values) texts.push_back(splunk_quoted(variable_text(value)));
   if (values.size() == 1 || is_time_cell(field) || (op != Op::kEq && op != Op::kNe))
-    return fmt::format("{}{}{}", splunk_name(field), kSigns.at(static_cast<std::size_t>(op)),
-                       texts.front());
+    return fmt::format("{}{}{}", splunk_name(field), op_text(op), texts.front());
   return fmt::format("{} {}IN ({})", splunk_name(field), op == Op::kNe ? "NOT " : "",
                      fmt::join(texts, ", "));
 }

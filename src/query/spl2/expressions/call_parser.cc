@@ -51,19 +51,10 @@ bool check_literals(Context& context, const Expr& call, const Signature& signatu
   if (signature.check == Signature::Check::kNone || call.args.size() <= signature.checked)
     return true;
   const Expr& argument = *call.args[signature.checked];
-  switch (signature.check) {
-    case Signature::Check::kSpan:
-      return check_span(context, argument);
-    case Signature::Check::kBase:
-      return check_base(context, argument);
-    case Signature::Check::kRegex: {
-      const auto* regex = std::get_if<std::string>(&argument.literal);
-      return regex == nullptr || check_regex(context, *regex, argument.span);
-    }
-    case Signature::Check::kNone:
-      return true;
-  }
-  return true;
+  if (signature.check == Signature::Check::kSpan) return check_span(context, argument);
+  if (signature.check == Signature::Check::kBase) return check_base(context, argument);
+  const auto* regex = std::get_if<std::string>(&argument.literal);
+  return regex == nullptr || check_regex(context, *regex, argument.span);
 }
 
 std::string suggest_function(std::string_view name) {

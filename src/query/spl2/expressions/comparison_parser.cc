@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "data/event/value.h"
+#include "platform/base/text.h"
 #include "query/spl2/expressions/expression_nodes.h"
 #include "query/spl2/expressions/expression_parser.h"
 #include "query/spl2/expressions/level_conditions.h"
@@ -111,17 +112,13 @@ ExprPtr parse_is_null(Context& context, ExprPtr left, std::size_t start) {
   const bool negated = context.cursor.accept_keyword("not");
   if (!context.cursor.accept_keyword("null"))
     return context.fail_here("expected NULL after IS", "IS NULL or IS NOT NULL");
-  Expr node{.kind = ExprKind::kIsNull, .negated = negated};
-  node.args = {std::move(left)};
-  return finish(context, std::move(node), start);
+  return finish(context, {.kind = ExprKind::kIsNull, .negated = negated, .args = {std::move(left)}},
+                start);
 }
 
 std::string as_like_pattern(std::string_view text) {
-  std::string pattern;
-  for (const char c : text) {
-    if (c == '%' || c == '_' || c == '\\') pattern += '\\';
-    pattern += c == '*' ? '%' : c;
-  }
+  std::string pattern = base::backslashed(text, "%_\\");
+  std::ranges::replace(pattern, '*', '%');
   return pattern;
 }
 
@@ -228,9 +225,7 @@ Failure fail_wildcard(Context& context) {
 }  // namespace
 
 bool is_operator_word(std::string_view word) {
-  for (const std::string_view keyword : kOperatorWords)
-    if (equal_ignoring_case(keyword, word)) return true;
-  return false;
+  return std::ranges::contains(kOperatorWords, to_lower(word));
 }
 
 bool names_a_field(Cursor& cursor) {

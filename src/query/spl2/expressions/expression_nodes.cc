@@ -53,9 +53,7 @@ void append_flat(std::vector<ExprPtr>& operands, ExprKind kind, ExprPtr operand)
 ExprPtr make_list(Context& context, ExprKind kind, std::vector<ExprPtr> operands) {
   if (operands.size() == 1) return std::move(operands.front());
   const std::size_t start = operands.front()->span.offset;
-  Expr node{.kind = kind};
-  node.args = std::move(operands);
-  return finish(context, std::move(node), start);
+  return finish(context, {.kind = kind, .args = std::move(operands)}, start);
 }
 
 }  // namespace lynxdb::spl2

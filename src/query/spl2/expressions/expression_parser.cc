@@ -4,12 +4,15 @@
 
 #include <utility>
 
+#include <algorithm>
+#include <initializer_list>
 #include "query/spl2/expansion/subsearches.h"
 #include "query/spl2/expansion/variables.h"
 #include "query/spl2/expressions/comparison_parser.h"
 #include "query/spl2/expressions/expression_nodes.h"
 #include "query/spl2/expressions/splunk_expressions.h"
 #include "query/spl2/flow/flow_syntax.h"
+#include "query/spl2/printer.h"
 #include "query/spl2/syntax/ascii_case.h"
 
 namespace lynxdb::spl2 {
@@ -65,51 +68,23 @@ ExprPtr parse_not(Context& context) {
   else if (operand && context.rules().negates_missing_match() && !context.options.is_from_node)
     operand = with_decided_matches(context, operand);
   if (!operand) return nullptr;
-  Expr node{.kind = ExprKind::kNot};
-  node.args = {std::move(operand)};
-  return finish(context, std::move(node), start);
+  return finish(context, {.kind = ExprKind::kNot, .args = {std::move(operand)}}, start);
 }
 
-Op additive_op(const Cursor& cursor, std::size_t position) {
-  switch (cursor.at(position)) {
-    case '+':
-      return Op::kAdd;
-    case '-':
-      return Op::kSub;
-    case '.':
-      return Op::kConcat;
-    default:
-      return Op::kNone;
-  }
-}
-
-Op multiplicative_op(const Cursor& cursor, std::size_t position) {
-  switch (cursor.at(position)) {
-    case '*':
-      return Op::kMul;
-    case '/':
-      return Op::kDiv;
-    case '%':
-      return Op::kMod;
-    default:
-      return Op::kNone;
-  }
-}
-
-ExprPtr parse_left_associative(Context& context, Op (*op_at)(const Cursor&, std::size_t),
+ExprPtr parse_left_associative(Context& context, std::initializer_list<Op> ops,
                                ExprPtr (*parse_operand)(Context&)) {
   Cursor& cursor = context.cursor;
   cursor.skip_space();
   const std::size_t start = cursor.position();
   ExprPtr left = parse_operand(context);
   while (left) {
-    cursor.skip_space();
-    const Op op = op_at(cursor, cursor.position());
-    if (op == Op::kNone) break;
+    const auto* const op =
+        std::ranges::find(ops, cursor.peek(), [](Op each) { return op_text(each).front(); });
+    if (op == ops.end()) break;
     cursor.seek(cursor.position() + 1);
     ExprPtr right = parse_operand(context);
     if (!right) return nullptr;
-    Expr node{.kind = ExprKind::kArithmetic, .op = op};
+    Expr node{.kind = ExprKind::kArithmetic, .op = *op};
     node.args = {std::move(left), std::move(right)};
     left = context.splunk() ? finish_splunk_arithmetic(context, std::move(node), start)
                             : finish(context, std::move(node), start);
@@ -118,11 +93,11 @@ ExprPtr parse_left_associative(Context& context, Op (*op_at)(const Cursor&, std:
 }
 
 ExprPtr parse_multiplicative(Context& context) {
-  return parse_left_associative(context, multiplicative_op, parse_unary);
+  return parse_left_associative(context, {Op::kMul, Op::kDiv, Op::kMod}, parse_unary);
 }
 
 ExprPtr parse_additive(Context& context) {
-  return parse_left_associative(context, additive_op, parse_multiplicative);
+  return parse_left_associative(context, {Op::kAdd, Op::kSub, Op::kConcat}, parse_multiplicative);
 }
 
 ExprPtr parse_number_literal(Context& context, std::size_t start) {
@@ -162,9 +137,7 @@ ExprPtr parse_unary(Context& context) {
   if (is_digit(cursor.peek())) return parse_number_literal(context, start);
   ExprPtr operand = parse_unary(context);
   if (!operand) return nullptr;
-  Expr node{.kind = ExprKind::kNegate};
-  node.args = {std::move(operand)};
-  return finish(context, std::move(node), start);
+  return finish(context, {.kind = ExprKind::kNegate, .args = {std::move(operand)}}, start);
 }
 
 ExprPtr parse_parentheses(Context& context) {
@@ -186,9 +159,7 @@ ExprPtr parse_string_literal(Context& context) {
       (context.made_fields.contains(*value) || may_be_meant_as_field(context, start, *value)))
     context.hint(context.cursor.span_from(start),
                  fmt::format("\"{0}\" is a string here; the field is `{0}`, in backticks", *value));
-  Expr node{.kind = ExprKind::kLiteral};
-  node.literal = *std::move(value);
-  return finish(context, std::move(node), start);
+  return finish(context, {.kind = ExprKind::kLiteral, .literal = *std::move(value)}, start);
 }
 
 ExprPtr parse_quoted_field(Context& context) {
@@ -197,9 +168,7 @@ ExprPtr parse_quoted_field(Context& context) {
   if (!name) return nullptr;
   if (name->empty())
     return context.fail(context.cursor.span_from(start), "a field name cannot be empty");
-  Expr node{.kind = ExprKind::kField};
-  node.name = *std::move(name);
-  return finish(context, std::move(node), start);
+  return finish(context, {.kind = ExprKind::kField, .name = *std::move(name)}, start);
 }
 
 std::optional<Literal> literal_word(std::string_view word) {
@@ -256,9 +225,8 @@ ExprPtr parse_coalesce(Context& context) {
     cursor.seek(cursor.position() + 2);
     ExprPtr right = parse_additive(context);
     if (!right) return nullptr;
-    Expr node{.kind = ExprKind::kCoalesce};
-    node.args = {std::move(left), std::move(right)};
-    left = finish(context, std::move(node), start);
+    left = finish(
+        context, {.kind = ExprKind::kCoalesce, .args = {std::move(left), std::move(right)}}, start);
   }
   return left;
 }

@@ -2,46 +2,41 @@
 // the parser knows which was written. See CommandParser for the contract.
 #pragma once
 
-#include <string_view>
 #include <vector>
 
 #include "query/spl2/ast.h"
+#include "query/spl2/command_table.h"
 #include "query/spl2/syntax/context.h"
 
 namespace lynxdb::spl2 {
 
 // flow_commands.cc
-bool parse_let_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_omit_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_select_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_group_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_order_command(Context& context, std::string_view word, std::vector<Command>& commands);
+ParseCommand parse_let_command;
+ParseCommand parse_omit_command;
+ParseCommand parse_select_command;
+ParseCommand parse_group_command;
+ParseCommand parse_order_command;
 
 // flow_rankings.cc
-bool parse_rank_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_topby_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_bottom_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_slowest_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_exemplars_command(Context& context, std::string_view word,
-                             std::vector<Command>& commands);
+ParseCommand parse_rank_command;
+ParseCommand parse_topby_command;
+ParseCommand parse_bottom_command;
+ParseCommand parse_slowest_command;
+ParseCommand parse_exemplars_command;
 // After `top`: whether `[N] f by AGGREGATE(...)` follows, and no earlier column has that name.
 bool at_ranking(const Context& context);
 
 // flow_summaries.cc
-bool parse_latency_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_percentiles_command(Context& context, std::string_view word,
-                               std::vector<Command>& commands);
-bool parse_errors_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_rate_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_proportion_command(Context& context, std::string_view word,
-                              std::vector<Command>& commands);
-bool parse_impact_command(Context& context, std::string_view word, std::vector<Command>& commands);
+ParseCommand parse_latency_command;
+ParseCommand parse_percentiles_command;
+ParseCommand parse_errors_command;
+ParseCommand parse_rate_command;
+ParseCommand parse_proportion_command;
+ParseCommand parse_impact_command;
 
 // flow_analysis.cc
-bool parse_baseline_command(Context& context, std::string_view word,
-                            std::vector<Command>& commands);
-bool parse_changes_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_outliers_command(Context& context, std::string_view word,
-                            std::vector<Command>& commands);
+ParseCommand parse_baseline_command;
+ParseCommand parse_changes_command;
+ParseCommand parse_outliers_command;
 
 }  // namespace lynxdb::spl2

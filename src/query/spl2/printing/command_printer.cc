@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <ranges>
 #include "platform/base/units.h"
 #include "query/spl2/commands/lookup_syntax.h"
 #include "query/spl2/descriptor.h"
@@ -16,12 +17,8 @@ namespace {
 
 template <typename List, typename Print>
 std::string join_items(const List& items, Print print) {
-  std::string result;
-  for (const auto& item : items) {
-    if (!result.empty()) result += ", ";
-    result += print(item);
-  }
-  return result;
+  return items | std::views::transform(print) | std::views::join_with(std::string_view(", ")) |
+         std::ranges::to<std::string>();
 }
 
 std::string clause_text(const std::vector<Aggregate>& aggregates, const std::vector<ByKey>& by) {
@@ -42,18 +39,6 @@ std::string subsearch_text(const PipelinePtr& sub) { return "[" + to_text(*sub) 
 
 std::string field_text(const FieldName& field) {
   return field.glob ? glob_text(field.name) : list_name(field.name);
-}
-
-std::string_view join_type(JoinCommand::Type type) {
-  switch (type) {
-    case JoinCommand::Type::kInner:
-      return "";
-    case JoinCommand::Type::kLeft:
-      return " type=left";
-    case JoinCommand::Type::kFull:
-      return " type=full";
-  }
-  return "";
 }
 
 std::string text(const SearchCommand& c) { return "search " + to_text(*c.expr); }
@@ -178,7 +163,9 @@ std::string text(const RegexCommand& c) {
 }
 
 std::string text(const JoinCommand& c) {
-  std::string result = fmt::format("join{}", join_type(c.type));
+  std::string result = "join";
+  if (c.type != JoinCommand::Type::kInner)
+    result += c.type == JoinCommand::Type::kLeft ? " type=left" : " type=full";
   if (c.matches_max != 0) result += fmt::format(" max={}", c.matches_max);
   if (c.overwrite) result += " overwrite=true";
   if (!c.fields.empty()) result += " " + join_names(c.fields);

@@ -77,35 +77,10 @@ std::string keyword(const Expr& expr, std::string_view word) {
 }  // namespace
 
 std::string_view op_text(Op op) {
-  switch (op) {
-    case Op::kEq:
-      return "=";
-    case Op::kNe:
-      return "!=";
-    case Op::kLt:
-      return "<";
-    case Op::kLe:
-      return "<=";
-    case Op::kGt:
-      return ">";
-    case Op::kGe:
-      return ">=";
-    case Op::kAdd:
-      return "+";
-    case Op::kSub:
-      return "-";
-    case Op::kMul:
-      return "*";
-    case Op::kDiv:
-      return "/";
-    case Op::kMod:
-      return "%";
-    case Op::kConcat:
-      return ".";
-    case Op::kNone:
-      break;
-  }
-  return "";
+  constexpr std::string_view kSigns[] = {
+      "", "=", "!=", "<", "<=", ">", ">=", "+", "-", "*", "/", "%", "."};
+  static_assert(std::size(kSigns) == static_cast<std::size_t>(Op::kConcat) + 1);
+  return kSigns[static_cast<std::size_t>(op)];
 }
 
 std::string to_text(const Expr& expr) {

@@ -5,6 +5,7 @@
 #include <array>
 #include <type_traits>
 
+#include <algorithm>
 #include "query/spl2/syntax/ascii_case.h"
 #include "query/spl2/syntax/lexer.h"
 
@@ -33,11 +34,7 @@ std::string escaped(std::string_view text, char quote) {
   return result + quote;
 }
 
-bool is_word(std::string_view name) {
-  for (const std::string_view word : kQuotedWords)
-    if (equal_ignoring_case(word, name)) return true;
-  return false;
-}
+bool is_word(std::string_view name) { return std::ranges::contains(kQuotedWords, to_lower(name)); }
 
 }  // namespace
 
@@ -71,19 +68,11 @@ std::string number_text(double number) {
 }
 
 std::string literal_text(const Literal& literal) {
-  return std::visit(
-      [](const auto& value) -> std::string {
-        using Value = std::decay_t<decltype(value)>;
-        if constexpr (std::is_same_v<Value, std::monostate>)
-          return "null";
-        else if constexpr (std::is_same_v<Value, std::string>)
-          return in_quotes(value);
-        else if constexpr (std::is_same_v<Value, double>)
-          return number_text(value);
-        else
-          return fmt::format("{}", value);
-      },
-      literal);
+  if (const auto* text = std::get_if<std::string>(&literal)) return in_quotes(*text);
+  if (const auto* number = std::get_if<double>(&literal)) return number_text(*number);
+  if (const auto* whole = std::get_if<std::int64_t>(&literal)) return std::to_string(*whole);
+  if (const auto* flag = std::get_if<bool>(&literal)) return *flag ? "true" : "false";
+  return "null";
 }
 
 std::string join_names(const std::vector<std::string>& names) {

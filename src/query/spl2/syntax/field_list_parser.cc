@@ -117,11 +117,8 @@ bool parse_names(Context& context, std::string_view command, std::string_view st
 }
 
 bool parse_alias(Context& context, std::string& name) {
-  if (context.at_command_end() || !context.cursor.accept_keyword("as")) return true;
-  std::optional<FieldName> field = parse_field_name(context, false);
-  if (!field) return false;
-  name = std::move(field->name);
-  return true;
+  return context.at_command_end() || !context.cursor.accept_keyword("as") ||
+         read_field(context, name);
 }
 
 Failure fail_second_by(Context& context, std::string_view last) {
