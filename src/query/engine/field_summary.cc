@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <ranges>
 #include <utility>
 
-#include <ranges>
 #include "platform/base/hash.h"
 
 namespace lynxdb::query {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <string>
 #include <variant>
-
 #include <vector>
+
 #include "platform/base/check.h"
 #include "query/spl2/command_table.h"
 #include "query/spl2/descriptor.h"

@@ -3,10 +3,8 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <memory>
 #include <string>
 #include <utility>
-#include <vector>
 
 #include "platform/base/shortcuts.h"
 #include "platform/base/units.h"
@@ -26,20 +24,8 @@
 namespace lynxdb::query {
 namespace {
 
-template <typename T, spl2::Traits kTraits>
-class CoreDescriptor : public CommandDescriptor, public spl2::DescribedArguments<T> {
- public:
-  spl2::Traits traits() const override { return kTraits; }
-
- protected:
-  using Names = std::vector<std::string>;
-  using Output = spl2::FieldUse::Output;
-
-  static Names list_of(const FieldSet& set) { return {set.names().begin(), set.names().end()}; }
-};
-
 class FillnullDescriptor final
-    : public CoreDescriptor<spl2::FillnullCommand, spl2::UsualTraits::kSetsFields> {
+    : public DescriptorWith<spl2::FillnullCommand, spl2::UsualTraits::kSetsFields> {
   std::string text() const override {
     const std::string text = "fillnull value=" + spl2::literal_text(arguments.value) +
                              (arguments.fills_empty ? "" : " emptyfields=false");
@@ -47,7 +33,7 @@ class FillnullDescriptor final
   }
   // Without a list of fields, it must first see which fields any row has.
   spl2::Traits traits() const override {
-    return arguments.fields.empty() ? spl2::UsualTraits::kAnnotates : CoreDescriptor::traits();
+    return arguments.fields.empty() ? spl2::UsualTraits::kAnnotates : DescriptorWith::traits();
   }
   spl2::FieldUse fields() const override {
     if (arguments.fields.empty()) return {.output = Output::kAdds};
@@ -56,7 +42,7 @@ class FillnullDescriptor final
   // It fills each column from that column alone.
   FieldSet fields_before(FieldSet needed) const override {
     if (arguments.fields.empty() && base::is_enabled(base::Shortcut::kLateFields)) return needed;
-    return CoreDescriptor::fields_before(std::move(needed));
+    return DescriptorWith::fields_before(std::move(needed));
   }
   Visible visible_to_parser() const override { return Visible::kColumns; }
   bool is_repeatable(bool /*has_stored_time*/) const override { return true; }
@@ -70,7 +56,7 @@ class FillnullDescriptor final
 };
 
 class FormatDescriptor final
-    : public CoreDescriptor<spl2::FormatCommand, spl2::UsualTraits::kReshapes> {
+    : public DescriptorWith<spl2::FormatCommand, spl2::UsualTraits::kReshapes> {
   std::string text() const override {
     return arguments.returned.empty() ? format_text() : return_text();
   }
@@ -109,7 +95,7 @@ class FormatDescriptor final
 };
 
 class GlobRenameDescriptor final
-    : public CoreDescriptor<spl2::GlobRenameCommand, spl2::UsualTraits::kSetsFields> {
+    : public DescriptorWith<spl2::GlobRenameCommand, spl2::UsualTraits::kSetsFields> {
   std::string text() const override {
     return fmt::format("rename {} AS {}", spl2::in_quotes(arguments.from),
                        spl2::in_quotes(arguments.to));
@@ -135,7 +121,7 @@ class GlobRenameDescriptor final
 };
 
 class IplocationDescriptor final
-    : public CoreDescriptor<spl2::IplocationCommand, spl2::UsualTraits::kSetsFields> {
+    : public DescriptorWith<spl2::IplocationCommand, spl2::UsualTraits::kSetsFields> {
   std::string text() const override { return spl2::command_text(arguments); }
   spl2::FieldUse fields() const override {
     return {
@@ -147,7 +133,7 @@ class IplocationDescriptor final
 };
 
 class MakeresultsDescriptor final
-    : public CoreDescriptor<spl2::MakeresultsCommand, spl2::UsualTraits::kReshapes> {
+    : public DescriptorWith<spl2::MakeresultsCommand, spl2::UsualTraits::kReshapes> {
   std::string text() const override { return fmt::format("makeresults count={}", arguments.count); }
   spl2::FieldUse fields() const override {
     return {.reads = Names(), .output = Output::kFixed, .writes = {"_time"}, .keeps_keys = true};
@@ -161,7 +147,7 @@ class MakeresultsDescriptor final
 };
 
 class SetFieldDescriptor final
-    : public CoreDescriptor<spl2::SetFieldCommand, spl2::UsualTraits::kSetsFields> {
+    : public DescriptorWith<spl2::SetFieldCommand, spl2::UsualTraits::kSetsFields> {
   std::string text() const override {
     return fmt::format("eval {} = {}", arguments.name, spl2::to_text(*arguments.value));
   }
@@ -178,7 +164,7 @@ class SetFieldDescriptor final
 };
 
 class TransactionDescriptor final
-    : public CoreDescriptor<spl2::TransactionCommand, spl2::UsualTraits::kReshapes> {
+    : public DescriptorWith<spl2::TransactionCommand, spl2::UsualTraits::kReshapes> {
   static std::string condition_text(const spl2::TransactionCommand::Condition& condition) {
     if (condition.expr) return fmt::format("eval({})", spl2::to_text(*condition.expr));
     return fmt::format("({})", spl2::to_text(*condition.search));
@@ -219,7 +205,7 @@ class TransactionDescriptor final
 };
 
 class UnrollDescriptor final
-    : public CoreDescriptor<spl2::UnrollCommand, spl2::UsualTraits::kMultipliesRows> {
+    : public DescriptorWith<spl2::UnrollCommand, spl2::UsualTraits::kMultipliesRows> {
   std::string text() const override { return "unroll " + spl2::list_name(arguments.field); }
   // Objects in the list become fields named `f.key`, so the output is unknown.
   spl2::FieldUse fields() const override { return {.reads = Names{arguments.field}}; }
@@ -232,7 +218,7 @@ class UnrollDescriptor final
 };
 
 class XyseriesDescriptor final
-    : public CoreDescriptor<spl2::XyseriesCommand, spl2::UsualTraits::kReshapes> {
+    : public DescriptorWith<spl2::XyseriesCommand, spl2::UsualTraits::kReshapes> {
   std::string text() const override {
     return fmt::format("xyseries {} {} {}", spl2::list_name(arguments.x),
                        spl2::list_name(arguments.y), spl2::list_name(arguments.value));
@@ -248,35 +234,36 @@ class XyseriesDescriptor final
   }
 };
 
-template <typename Descriptor>
-spl2::DescriptorCommand core_descriptor(decltype(Descriptor::arguments) arguments) {
-  auto descriptor = std::make_shared<Descriptor>();
-  descriptor->arguments = std::move(arguments);
-  return {std::move(descriptor)};
-}
-
 }  // namespace
 }  // namespace lynxdb::query
 
 namespace lynxdb::spl2 {
 
 CommandNode::CommandNode(FillnullCommand command)
-    : variant(query::core_descriptor<query::FillnullDescriptor>(std::move(command))) {}
+    : variant(DescriptorCommand{
+          query::make_descriptor<query::FillnullDescriptor>(std::move(command))}) {}
 CommandNode::CommandNode(FormatCommand command)
-    : variant(query::core_descriptor<query::FormatDescriptor>(std::move(command))) {}
+    : variant(
+          DescriptorCommand{query::make_descriptor<query::FormatDescriptor>(std::move(command))}) {}
 CommandNode::CommandNode(GlobRenameCommand command)
-    : variant(query::core_descriptor<query::GlobRenameDescriptor>(std::move(command))) {}
+    : variant(DescriptorCommand{
+          query::make_descriptor<query::GlobRenameDescriptor>(std::move(command))}) {}
 CommandNode::CommandNode(IplocationCommand command)
-    : variant(query::core_descriptor<query::IplocationDescriptor>(std::move(command))) {}
+    : variant(DescriptorCommand{
+          query::make_descriptor<query::IplocationDescriptor>(std::move(command))}) {}
 CommandNode::CommandNode(MakeresultsCommand command)
-    : variant(query::core_descriptor<query::MakeresultsDescriptor>(command)) {}
+    : variant(DescriptorCommand{query::make_descriptor<query::MakeresultsDescriptor>(command)}) {}
 CommandNode::CommandNode(SetFieldCommand command)
-    : variant(query::core_descriptor<query::SetFieldDescriptor>(std::move(command))) {}
+    : variant(DescriptorCommand{
+          query::make_descriptor<query::SetFieldDescriptor>(std::move(command))}) {}
 CommandNode::CommandNode(TransactionCommand command)
-    : variant(query::core_descriptor<query::TransactionDescriptor>(std::move(command))) {}
+    : variant(DescriptorCommand{
+          query::make_descriptor<query::TransactionDescriptor>(std::move(command))}) {}
 CommandNode::CommandNode(UnrollCommand command)
-    : variant(query::core_descriptor<query::UnrollDescriptor>(std::move(command))) {}
+    : variant(
+          DescriptorCommand{query::make_descriptor<query::UnrollDescriptor>(std::move(command))}) {}
 CommandNode::CommandNode(XyseriesCommand command)
-    : variant(query::core_descriptor<query::XyseriesDescriptor>(std::move(command))) {}
+    : variant(DescriptorCommand{
+          query::make_descriptor<query::XyseriesDescriptor>(std::move(command))}) {}
 
 }  // namespace lynxdb::spl2

@@ -99,24 +99,23 @@ Result<OperatorPtr> described_rows(Operator& groups, const std::vector<std::stri
       {make_fields({.remove = true, .fields = {{"rank", false, {}}}})}, execution);
 }
 
-class DescribeDescriptor final : public CommandDescriptor {
+// Its arguments are the fields to describe; empty: all.
+class DescribeDescriptor final
+    : public DescriptorWith<std::vector<std::string>, spl2::UsualTraits::kAggregates> {
  public:
-  explicit DescribeDescriptor(std::vector<std::string> names) : names_(std::move(names)) {}
-
   std::string text() const override {
-    return names_.empty() ? "describe" : "describe " + spl2::join_names(names_);
+    return arguments.empty() ? "describe" : "describe " + spl2::join_names(arguments);
   }
-  spl2::Traits traits() const override { return spl2::UsualTraits::kAggregates; }
   Visible visible_to_parser() const override { return Visible::kColumns; }
   bool is_repeatable(bool /*has_stored_time*/) const override { return true; }
   bool ignores_row_order() const override { return true; }
 
   spl2::FieldUse fields() const override {
-    spl2::FieldUse use{.output = spl2::FieldUse::Output::kFixed,
+    spl2::FieldUse use{.output = Output::kFixed,
                        .writes = described_columns(),
                        .keys = {"field"},
                        .counts = {"count"}};
-    if (!names_.empty()) use.reads = names_;
+    if (!arguments.empty()) use.reads = arguments;
     return use;
   }
 
@@ -129,18 +128,15 @@ class DescribeDescriptor final : public CommandDescriptor {
         TRY(field_call("sum", "rows", "rows")),    TRY(field_call("values", "type", "types")),
         TRY(field_call("count", "type", "count")), TRY(field_call("dc", "value", "distinct")),
         TRY(field_call("min", "value", "min")),    TRY(field_call("max", "value", "max"))};
-    spec.prepare = [names = names_](const event::EventBatch& batch) {
+    spec.prepare = [names = arguments](const event::EventBatch& batch) {
       return described_fields(names, batch);
     };
-    return make_finishing_stage(
-        std::move(spec),
-        [names = names_](const OpenPipeline& groups, Execution& execution) -> Result<OperatorPtr> {
-          return described_rows(*TRY(groups()), names, execution);
-        });
+    return make_finishing_stage(std::move(spec),
+                                [names = arguments](const OpenPipeline& groups,
+                                                    Execution& execution) -> Result<OperatorPtr> {
+                                  return described_rows(*TRY(groups()), names, execution);
+                                });
   }
-
- private:
-  const std::vector<std::string> names_;  // Empty: all fields.
 };
 
 void drop_repeated_names(spl2::Names& names) {
@@ -180,7 +176,7 @@ bool parse_describe_command(spl2::Context& context, std::string_view word,
     for (const spl2::FieldName& field : named.fields) names.push_back(field.name);
   drop_repeated_names(names);
   append_descriptor(context, commands, "describe",
-                    std::make_shared<DescribeDescriptor>(std::move(names)));
+                    make_descriptor<DescribeDescriptor>(std::move(names)));
   return true;
 }
 

@@ -113,22 +113,18 @@ class ExplodeTransform final : public Transform {
   std::vector<TransformPtr> unrolls_;
 };
 
-class ExplodeDescriptor final : public CommandDescriptor {
+// Its arguments are the fields that hold lists.
+class ExplodeDescriptor final
+    : public DescriptorWith<std::vector<std::string>, spl2::UsualTraits::kMultipliesRows> {
  public:
-  explicit ExplodeDescriptor(std::vector<std::string> lists) : lists_(std::move(lists)) {}
-
-  std::string text() const override { return "explode " + spl2::join_names(lists_); }
-  spl2::Traits traits() const override { return spl2::UsualTraits::kMultipliesRows; }
+  std::string text() const override { return "explode " + spl2::join_names(arguments); }
   // The members of objects become fields, so the output is unknown.
-  spl2::FieldUse fields() const override { return {.reads = lists_}; }
+  spl2::FieldUse fields() const override { return {.reads = arguments}; }
   bool is_repeatable(bool /*has_stored_time*/) const override { return true; }
 
   Result<TransformPtr> build_transform(const CompileContext& /*context*/) const override {
-    return TransformPtr(std::make_shared<ExplodeTransform>(lists_));
+    return TransformPtr(std::make_shared<ExplodeTransform>(arguments));
   }
-
- private:
-  const std::vector<std::string> lists_;
 };
 
 bool parse_explode_command(spl2::Context& context, std::string_view word,
@@ -152,7 +148,7 @@ bool parse_explode_command(spl2::Context& context, std::string_view word,
     return true;
   }
   append_descriptor(context, commands, "explode",
-                    std::make_shared<ExplodeDescriptor>(std::move(lists)));
+                    make_descriptor<ExplodeDescriptor>(std::move(lists)));
   return true;
 }
 

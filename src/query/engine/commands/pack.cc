@@ -2,14 +2,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <memory>
+#include <functional>
 #include <set>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
-#include <functional>
 #include "data/event/attached_fields.h"
 #include "data/event/json_writer.h"
 #include "platform/base/utf8.h"
@@ -72,36 +71,30 @@ event::EventBatch with_packed_json(const PackOptions& command, event::EventBatch
   return batch;
 }
 
-class PackDescriptor final : public CommandDescriptor {
+class PackDescriptor final : public DescriptorWith<PackOptions, spl2::UsualTraits::kSetsFields> {
  public:
-  explicit PackDescriptor(PackOptions command) : command_(std::move(command)) {}
-
   std::string text() const override {
     std::string names;
-    for (const spl2::FieldName& field : command_.fields) {
+    for (const spl2::FieldName& field : arguments.fields) {
       names += names.empty() ? " " : ", ";
       names += field.glob ? spl2::glob_text(field.name) : spl2::list_name(field.name);
     }
-    return fmt::format("pack_json{} into {}", names, spl2::list_name(command_.target));
+    return fmt::format("pack_json{} into {}", names, spl2::list_name(arguments.target));
   }
-  spl2::Traits traits() const override { return spl2::UsualTraits::kSetsFields; }
   bool is_repeatable(bool /*has_stored_time*/) const override { return true; }
 
   spl2::FieldUse fields() const override {
-    spl2::FieldUse use{.output = spl2::FieldUse::Output::kAdds, .writes = {command_.target}};
-    if (command_.fields.empty() || std::ranges::any_of(command_.fields, &spl2::FieldName::glob))
+    spl2::FieldUse use{.output = Output::kAdds, .writes = {arguments.target}};
+    if (arguments.fields.empty() || std::ranges::any_of(arguments.fields, &spl2::FieldName::glob))
       return use;
     use.reads = std::vector<std::string>();
-    for (const spl2::FieldName& field : command_.fields) use.reads->push_back(field.name);
+    for (const spl2::FieldName& field : arguments.fields) use.reads->push_back(field.name);
     return use;
   }
 
   Result<TransformPtr> build_transform(const CompileContext& /*context*/) const override {
-    return make_transform("pack_json", std::bind_front(with_packed_json, command_));
+    return make_transform("pack_json", std::bind_front(with_packed_json, arguments));
   }
-
- private:
-  const PackOptions command_;
 };
 
 bool parse_pack_command(spl2::Context& context, std::string_view word,
@@ -114,7 +107,7 @@ bool parse_pack_command(spl2::Context& context, std::string_view word,
     return context.fail_here("expected 'into'", fmt::format("{} a, b into packed", word));
   if (!read_field(context, command.target)) return false;
   append_descriptor(context, commands, "pack_json",
-                    std::make_shared<PackDescriptor>(std::move(command)));
+                    make_descriptor<PackDescriptor>(std::move(command)));
   return true;
 }
 

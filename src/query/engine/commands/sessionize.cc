@@ -117,21 +117,18 @@ class SessionWalk final : public SortedWalk {
   std::int64_t number_ = 0;
 };
 
-class SessionizeDescriptor final : public CommandDescriptor {
+class SessionizeDescriptor final
+    : public DescriptorWith<SessionizeOptions, spl2::UsualTraits::kAnnotates> {
  public:
-  explicit SessionizeDescriptor(SessionizeOptions command) : command_(std::move(command)) {}
-
   std::string text() const override {
-    std::string result = "sessionize maxpause=" + base::duration_text(command_.maxpause_ns);
-    if (command_.maxspan_ns) result += " maxspan=" + base::duration_text(*command_.maxspan_ns);
-    return result + " by " + spl2::join_names(command_.by);
+    std::string result = "sessionize maxpause=" + base::duration_text(arguments.maxpause_ns);
+    if (arguments.maxspan_ns) result += " maxspan=" + base::duration_text(*arguments.maxspan_ns);
+    return result + " by " + spl2::join_names(arguments.by);
   }
-  spl2::Traits traits() const override { return spl2::UsualTraits::kAnnotates; }
   Visible visible_to_parser() const override { return Visible::kNothing; }
 
   spl2::FieldUse fields() const override {
-    spl2::FieldUse use{
-        .reads = command_.by, .output = spl2::FieldUse::Output::kAdds, .writes = session_columns()};
+    spl2::FieldUse use{.reads = arguments.by, .output = Output::kAdds, .writes = session_columns()};
     use.reads->emplace_back(event::kTime);
     return use;
   }
@@ -140,7 +137,7 @@ class SessionizeDescriptor final : public CommandDescriptor {
                                      Execution& execution) const override {
     SortedWalkSpec spec{"sessionize", {{"key", false, {}}, {"time", false, {}}}, session_columns()};
     spec.outputs.push_back(kSessionNumber);
-    OperatorPtr rows = make_sorted_walk(std::move(input), std::make_unique<SessionWalk>(command_),
+    OperatorPtr rows = make_sorted_walk(std::move(input), std::make_unique<SessionWalk>(arguments),
                                         std::move(spec), execution);
 
     // So far, each row has its own time as the end, and counts itself.
@@ -156,9 +153,6 @@ class SessionizeDescriptor final : public CommandDescriptor {
         std::move(rows), {make_fields({.remove = true, .fields = {{kSessionNumber, false, {}}}})},
         execution);
   }
-
- private:
-  const SessionizeOptions command_;
 };
 
 bool parse_sessionize_command(spl2::Context& context, std::string_view word,
@@ -178,7 +172,7 @@ bool parse_sessionize_command(spl2::Context& context, std::string_view word,
       !parse_names(context, word, "", command.by) || !read_options())
     return false;
   append_descriptor(context, commands, "sessionize",
-                    std::make_shared<SessionizeDescriptor>(std::move(command)));
+                    make_descriptor<SessionizeDescriptor>(std::move(command)));
   return true;
 }
 

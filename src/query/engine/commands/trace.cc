@@ -207,26 +207,22 @@ class TraceWalk final : public SortedWalk {
   std::int64_t next_place_ = 0;
 };
 
-class TraceDescriptor final : public CommandDescriptor {
+class TraceDescriptor final : public DescriptorWith<TraceOptions, spl2::UsualTraits::kReorders> {
  public:
-  explicit TraceDescriptor(TraceOptions command) : command_(std::move(command)) {}
-
   std::string text() const override {
     return fmt::format(
-        "trace trace_id={} span_id={}{}", spl2::list_name(command_.trace_id),
-        spl2::list_name(command_.span_id),
-        command_.parent_id.empty() ? "" : " parent_id=" + spl2::list_name(command_.parent_id));
+        "trace trace_id={} span_id={}{}", spl2::list_name(arguments.trace_id),
+        spl2::list_name(arguments.span_id),
+        arguments.parent_id.empty() ? "" : " parent_id=" + spl2::list_name(arguments.parent_id));
   }
-  spl2::Traits traits() const override { return spl2::UsualTraits::kReorders; }
   Visible visible_to_parser() const override { return Visible::kNothing; }
 
   spl2::FieldUse fields() const override {
-    spl2::FieldUse use{.reads = command_.parent_fields(),
-                       .output = spl2::FieldUse::Output::kAdds,
-                       .writes = {"depth"}};
-    if (command_.parent_id.empty()) use.optional_reads = *use.reads;
+    spl2::FieldUse use{
+        .reads = arguments.parent_fields(), .output = Output::kAdds, .writes = {"depth"}};
+    if (arguments.parent_id.empty()) use.optional_reads = *use.reads;
     use.reads->insert(use.reads->end(),
-                      {std::string(event::kTime), command_.trace_id, command_.span_id});
+                      {std::string(event::kTime), arguments.trace_id, arguments.span_id});
     return use;
   }
 
@@ -240,7 +236,7 @@ class TraceDescriptor final : public CommandDescriptor {
                          {kOrdinalField, context.newest_first, {}}},
                         {"depth", kTraceStart, kTracePlace}};
     OperatorPtr rows =
-        make_sorted_walk(std::move(input), std::make_unique<TraceWalk>(command_, execution),
+        make_sorted_walk(std::move(input), std::make_unique<TraceWalk>(arguments, execution),
                          std::move(spec), execution);
     rows = make_sort(std::move(rows), {{kTraceStart, false, {}}, {kTracePlace, false, {}}},
                      std::nullopt, execution);
@@ -250,9 +246,6 @@ class TraceDescriptor final : public CommandDescriptor {
             {.remove = true, .fields = {{kTraceStart, false, {}}, {kTracePlace, false, {}}}})},
         execution);
   }
-
- private:
-  const TraceOptions command_;
 };
 
 bool parse_trace_command(spl2::Context& context, std::string_view word,
@@ -264,7 +257,7 @@ bool parse_trace_command(spl2::Context& context, std::string_view word,
                           {"parent_id", spl2::into(command.parent_id, spl2::read_field)}}))
     return false;
   append_descriptor(context, commands, "trace",
-                    std::make_shared<TraceDescriptor>(std::move(command)));
+                    make_descriptor<TraceDescriptor>(std::move(command)));
   return true;
 }
 

@@ -81,30 +81,25 @@ class TrendlineOperator final : public Operator {
   double exponential_ = 0;
 };
 
-class TrendlineDescriptor final : public CommandDescriptor {
+class TrendlineDescriptor final
+    : public DescriptorWith<TrendlineOptions, spl2::UsualTraits::kAnnotates> {
  public:
-  explicit TrendlineDescriptor(TrendlineOptions command) : command_(std::move(command)) {}
-
   std::string text() const override {
-    return fmt::format("trendline {}{}({}) AS {}", command_.kind, command_.period,
-                       spl2::list_name(command_.field), spl2::list_name(command_.output));
+    return fmt::format("trendline {}{}({}) AS {}", arguments.kind, arguments.period,
+                       spl2::list_name(arguments.field), spl2::list_name(arguments.output));
   }
-  spl2::Traits traits() const override { return spl2::UsualTraits::kAnnotates; }
   Visible visible_to_parser() const override { return Visible::kColumns; }
 
   spl2::FieldUse fields() const override {
-    return {.reads = std::vector{command_.field},
-            .output = spl2::FieldUse::Output::kAdds,
-            .writes = {command_.output}};
+    return {.reads = std::vector{arguments.field},
+            .output = Output::kAdds,
+            .writes = {arguments.output}};
   }
 
   Result<OperatorPtr> build_operator(OperatorPtr input, const CompileContext& /*context*/,
                                      Execution& execution) const override {
-    return OperatorPtr(std::make_unique<TrendlineOperator>(std::move(input), command_, execution));
+    return OperatorPtr(std::make_unique<TrendlineOperator>(std::move(input), arguments, execution));
   }
-
- private:
-  const TrendlineOptions command_;
 };
 
 bool parse_trendline_command(spl2::Context& context, std::string_view /*word*/,
@@ -130,7 +125,7 @@ bool parse_trendline_command(spl2::Context& context, std::string_view /*word*/,
     command.output = fmt::format("{}({})", word, command.field);
     if (!parse_alias(context, command.output)) return false;
     append_descriptor(context, commands, "trendline",
-                      std::make_shared<TrendlineDescriptor>(std::move(command)));
+                      make_descriptor<TrendlineDescriptor>(std::move(command)));
     cursor.accept(',');
   } while (!context.at_command_end());
   return true;

@@ -145,28 +145,26 @@ class UnpackTransform final : public Transform {
   const std::int64_t now_ns_;
 };
 
-class UnpackDescriptor final : public CommandDescriptor {
+class UnpackDescriptor final
+    : public DescriptorWith<UnpackOptions, spl2::UsualTraits::kSetsFields> {
  public:
-  explicit UnpackDescriptor(UnpackOptions command) : command_(std::move(command)) {}
-
   std::string text() const override {
-    std::string result = std::string(kUnpackPrefix) + command_.format;
-    if (command_.field != event::kRaw) result += " field=" + spl2::list_name(command_.field);
-    if (!command_.fields.empty()) result += " fields=" + spl2::join_names(command_.fields);
-    if (!command_.prefix.empty()) result += " prefix=" + spl2::in_quotes(command_.prefix);
-    if (command_.keep_original) result += " keep_original=true";
-    for (const auto& [name, value] : command_.options)
+    std::string result = std::string(kUnpackPrefix) + arguments.format;
+    if (arguments.field != event::kRaw) result += " field=" + spl2::list_name(arguments.field);
+    if (!arguments.fields.empty()) result += " fields=" + spl2::join_names(arguments.fields);
+    if (!arguments.prefix.empty()) result += " prefix=" + spl2::in_quotes(arguments.prefix);
+    if (arguments.keep_original) result += " keep_original=true";
+    for (const auto& [name, value] : arguments.options)
       result += fmt::format(" {}={}", name, spl2::in_quotes(value));
-    return command_.zone.empty() ? result : result + " tz=" + spl2::in_quotes(command_.zone);
+    return arguments.zone.empty() ? result : result + " tz=" + spl2::in_quotes(arguments.zone);
   }
-  spl2::Traits traits() const override { return spl2::UsualTraits::kSetsFields; }
   bool is_repeatable(bool has_stored_time) const override { return has_stored_time; }
   bool is_costly() const override { return true; }
 
   // `_time` completes timestamps without a year; in rows without it, the query's time does.
   spl2::FieldUse fields() const override {
-    spl2::FieldUse use{.reads = std::vector{command_.field, std::string(event::kTime)}};
-    if (command_.field != event::kTime) use.optional_reads.emplace_back(event::kTime);
+    spl2::FieldUse use{.reads = std::vector{arguments.field, std::string(event::kTime)}};
+    if (arguments.field != event::kTime) use.optional_reads.emplace_back(event::kTime);
     return use;
   }
 
@@ -177,34 +175,32 @@ class UnpackDescriptor final : public CommandDescriptor {
   Narrowed narrowed_to(const FieldSet& needed) const override {
     const std::set<std::string> names = unpacked_for(needed);
     if (names.empty()) return {.is_unused = true};
-    UnpackOptions narrow = command_;
+    UnpackOptions narrow = arguments;
     narrow.fields.assign(names.begin(), names.end());
-    return {.replacement = std::make_shared<UnpackDescriptor>(std::move(narrow))};
+    return {.replacement = make_descriptor<UnpackDescriptor>(std::move(narrow))};
   }
 
   Result<TransformPtr> build_transform(const CompileContext& context) const override {
-    formats::Parser parser = TRY(formats::make_parser(command_.format, command_.options));
-    const event::TimeZone zone = TRY(zone_named(command_.zone));
+    formats::Parser parser = TRY(formats::make_parser(arguments.format, arguments.options));
+    const event::TimeZone zone = TRY(zone_named(arguments.zone));
     return TransformPtr(
-        std::make_shared<UnpackTransform>(command_, std::move(parser), zone, context.now_ns));
+        std::make_shared<UnpackTransform>(arguments, std::move(parser), zone, context.now_ns));
   }
 
  private:
   // The fields of the format, without the prefix, that the names in `read` depend on.
   std::set<std::string> unpacked_for(const FieldSet& read) const {
-    const formats::Selection selection(command_.fields.begin(), command_.fields.end());
+    const formats::Selection selection(arguments.fields.begin(), arguments.fields.end());
     const formats::Fields selected(selection);
     std::set<std::string> names;
     for (const std::string& name : read.names())
       for (const std::string& stored : stored_fields_of(name)) {
-        if (!stored.starts_with(command_.prefix) || !can_be_unpacked(stored)) continue;
-        std::string own = stored.substr(command_.prefix.size());
+        if (!stored.starts_with(arguments.prefix) || !can_be_unpacked(stored)) continue;
+        std::string own = stored.substr(arguments.prefix.size());
         if (selected.wants(own)) names.insert(std::move(own));
       }
     return names;
   }
-
-  const UnpackOptions command_;
 };
 
 // `a, b` or `(a, b)`.
@@ -274,7 +270,7 @@ void append_unpack(spl2::Context& context, UnpackOptions command,
                    std::vector<spl2::Command>& commands) {
   std::string name = std::string(kUnpackPrefix) + command.format;
   append_descriptor(context, commands, std::move(name),
-                    std::make_shared<UnpackDescriptor>(std::move(command)));
+                    make_descriptor<UnpackDescriptor>(std::move(command)));
 }
 
 bool append_checked_unpack(spl2::Context& context, spl2::Span span, UnpackOptions command,

@@ -1,7 +1,6 @@
 // What the events of a lead have in common, so that one row can stand for all its aspects.
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <map>
 #include <unordered_map>
 #include <utility>

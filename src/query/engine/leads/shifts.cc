@@ -1,7 +1,6 @@
 // Compares the time after the onset with the time before it, within each source.
 #include <algorithm>
 #include <cmath>
-#include <functional>
 #include <utility>
 
 #include "query/engine/leads/lead.h"

@@ -1,6 +1,6 @@
 #include <utility>
-
 #include <vector>
+
 #include "query/engine/operators/operators.h"
 #include "query/engine/rows/external_sort.h"
 #include "query/engine/rows/from_function.h"

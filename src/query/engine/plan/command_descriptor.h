@@ -75,6 +75,27 @@ class CommandDescriptor : public spl2::Descriptor {
   virtual bool takes_stand_ins() const { return false; }
 };
 
+// The usual base: a command with the `arguments` T, whose traits are always the same.
+template <typename T, spl2::Traits kTraits>
+class DescriptorWith : public CommandDescriptor, public spl2::DescribedArguments<T> {
+ public:
+  spl2::Traits traits() const override { return kTraits; }
+
+ protected:
+  using Names = std::vector<std::string>;
+  using Output = spl2::FieldUse::Output;
+
+  static Names list_of(const FieldSet& set) { return {set.names().begin(), set.names().end()}; }
+};
+
+template <typename Descriptor>
+std::shared_ptr<const CommandDescriptor> make_descriptor(
+    decltype(Descriptor::arguments) arguments) {
+  auto descriptor = std::make_shared<Descriptor>();
+  descriptor->arguments = std::move(arguments);
+  return descriptor;
+}
+
 const CommandDescriptor& descriptor_of(const spl2::DescriptorCommand& command);
 // Null for a command with a node of its own.
 const CommandDescriptor* find_descriptor(const spl2::Command& command);

@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ranges>
 #include <set>
 #include <utility>
 
-#include <ranges>
 #include "query/engine/plan/command_descriptor.h"
 #include "query/engine/plan/matched_fields.h"
 #include "query/engine/plan/row_condition.h"

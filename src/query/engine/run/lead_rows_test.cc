@@ -486,8 +486,7 @@ class LongSpotlight : public Spotlight {
           else if (!value.is_null())
             text += " " + event::text(value);
         }
-        if (!read_cell(*batch, "until", row).is_null() &&
-            !read_cell(*batch, "details", row).is_null())
+        if (!batch->cell("until", row).is_null() && !batch->cell("details", row).is_null())
           text += " or later";
         rows.push_back(text.substr(1));
       }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <utility>
+
 #include "query/engine/rows/from_function.h"
 
 namespace lynxdb::query {

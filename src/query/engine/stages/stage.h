@@ -1,11 +1,11 @@
 // Commands that make groups: the part beside the workers, and what puts the groups together.
 #pragma once
 
+#include <functional>
 #include <memory>
+#include <utility>
 #include <vector>
 
-#include <functional>
-#include <utility>
 #include "platform/base/result.h"
 #include "query/engine/operators/operators.h"
 #include "query/execution/execution.h"

@@ -3,10 +3,10 @@
 
 #include <algorithm>
 #include <atomic>
+#include <functional>
 #include <limits>
 #include <optional>
 
-#include <functional>
 #include "platform/base/shortcuts.h"
 #include "query/engine/operators/operators.h"
 #include "query/engine/rows/ordinal.h"

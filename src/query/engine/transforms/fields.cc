@@ -1,7 +1,7 @@
 #include <algorithm>
+#include <functional>
 #include <utility>
 
-#include <functional>
 #include "data/event/attached_fields.h"
 #include "data/event/packed_fields.h"
 #include "query/engine/rows/from_function.h"

@@ -3,9 +3,9 @@
 
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
-#include <utility>
 #include "data/event/event_batch.h"
 #include "platform/base/result.h"
 #include "query/engine/transforms/row_mask.h"

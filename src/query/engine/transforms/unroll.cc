@@ -1,11 +1,11 @@
 #include <simdjson.h>
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <numeric>
 #include <utility>
 
-#include <functional>
 #include "query/engine/rows/from_function.h"
 #include "query/engine/transforms/transforms.h"
 #include "query/execution/expression_memory.h"

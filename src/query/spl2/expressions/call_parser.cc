@@ -1,7 +1,6 @@
 // Calls: their arguments, and what of them can be checked without data.
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <utility>
 
 #include "platform/base/suggest.h"

@@ -2,10 +2,10 @@
 
 #include <fmt/format.h>
 
-#include <utility>
-
 #include <algorithm>
 #include <initializer_list>
+#include <utility>
+
 #include "query/spl2/expansion/subsearches.h"
 #include "query/spl2/expansion/variables.h"
 #include "query/spl2/expressions/comparison_parser.h"

@@ -1,7 +1,6 @@
 // The core Flow commands: let, omit, select, group, every and order.
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <map>
 #include <set>
 #include <utility>

@@ -1,8 +1,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-
 #include <ranges>
+
 #include "platform/base/units.h"
 #include "query/spl2/commands/lookup_syntax.h"
 #include "query/spl2/descriptor.h"

@@ -2,10 +2,9 @@
 
 #include <fmt/format.h>
 
-#include <array>
-#include <type_traits>
-
 #include <algorithm>
+#include <array>
+
 #include "query/spl2/syntax/ascii_case.h"
 #include "query/spl2/syntax/lexer.h"
 

@@ -1,4 +1,3 @@
-#include <algorithm>
 
 #include "query/spl2/command_table.h"
 #include "query/spl2/printer.h"

@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <utility>
 
 #include "data/event/time/time_expression.h"
@@ -49,7 +48,6 @@ class SearchParser {
   SearchPtr parse_condition(std::string field, std::size_t start);
   SearchPtr parse_symbol(std::string field, std::size_t start, Cursor::Operator op);
   SearchPtr parse_in(SearchExpr node, std::size_t start);
-  SearchPtr parse_like(SearchExpr node, std::size_t start);
   SearchPtr parse_time_bound(std::string_view field, const SearchPattern& value, std::size_t start);
   bool is_time_bound(const std::string& field, const SearchPattern& value, std::size_t start);
   SearchPattern with_time_of_day(SearchPattern date);
@@ -60,9 +58,6 @@ class SearchParser {
   bool at_end() { return context_.at_command_end() || cursor_.peek() == ')'; }
   bool next_is_operator_word(std::string_view word);
   void hint_at_operator_word(std::string_view word);
-  bool condition_follows(std::size_t position) const {
-    return spl2::condition_follows(cursor_, position);
-  }
   SearchPtr finish(SearchExpr node, std::size_t start);
 
   Context& context_;
@@ -84,7 +79,7 @@ bool SearchParser::next_is_operator_word(std::string_view word) {
 void SearchParser::hint_at_operator_word(std::string_view word) {
   const std::size_t start = cursor_.after_space(cursor_.position());
   const std::size_t end = start + word.size();
-  if (search_run_end(context_, start, false) != end || condition_follows(end)) return;
+  if (search_run_end(context_, start, false) != end || condition_follows(cursor_, end)) return;
   if (cursor_.text().substr(start, word.size()) != word) return;
   const std::size_t next = cursor_.after_space(end);
   if (next == cursor_.text().size() || cursor_.at(next) == '|' || cursor_.at(next) == ')') return;
@@ -174,9 +169,7 @@ SearchPtr SearchParser::parse_not() {
   cursor_.seek(start + 3);
   SearchPtr operand = SearchParser(context_, leading_).parse_not();
   if (!operand) return nullptr;
-  SearchExpr node{.kind = SearchKind::kNot};
-  node.args.push_back(std::move(operand));
-  return finish(std::move(node), start);
+  return finish({.kind = SearchKind::kNot, .args = {std::move(operand)}}, start);
 }
 
 SearchPtr SearchParser::parse_term() {
@@ -224,7 +217,7 @@ SearchPtr SearchParser::parse_phrase() {
   const std::size_t start = cursor_.position();
   const std::optional<std::string_view> raw = read_quoted();
   if (!raw) return nullptr;
-  const bool is_name = context_.splunk() ? condition_follows(cursor_.position())
+  const bool is_name = context_.splunk() ? condition_follows(cursor_, cursor_.position())
                                          : cursor_.comparison_at(cursor_.position()).length > 0;
   if (is_name && raw->empty())
     return context_.fail(cursor_.span_from(start), "a field name cannot be empty");
@@ -254,7 +247,7 @@ SearchPtr SearchParser::parse_backticks() {
   const std::optional<std::string_view> raw = read_quoted();
   if (!raw) return nullptr;
   if (raw->empty()) return context_.fail(cursor_.span_from(start), "a field name cannot be empty");
-  if (condition_follows(cursor_.position())) return parse_condition(unescape(*raw), start);
+  if (condition_follows(cursor_, cursor_.position())) return parse_condition(unescape(*raw), start);
   if (read_macro_call(*raw)) return fail_undefined_macro(context_, *raw, cursor_.span_from(start));
   return context_.fail(cursor_.span_from(start),
                        "a condition must follow a field name in backticks",
@@ -299,7 +292,7 @@ SearchPtr SearchParser::parse_word() {
     return parse_breaker_call(SearchKind::kCase, 4);
   if (context_.splunk()) return parse_splunk_word();
   const bool whole = name_end == run_end || cursor_.comparison_at(name_end).length > 0;
-  if (name_end > start && whole && condition_follows(name_end)) {
+  if (name_end > start && whole && condition_follows(cursor_, name_end)) {
     cursor_.seek(name_end);
     return parse_condition(std::string(cursor_.text().substr(start, name_end - start)), start);
   }
@@ -358,7 +351,11 @@ SearchPtr SearchParser::parse_condition(std::string field, std::size_t start) {
   node.negated = cursor_.accept_keyword("not");
   if (cursor_.accept_keyword("in")) return parse_in(std::move(node), start);
   cursor_.accept_keyword("like");
-  return parse_like(std::move(node), start);
+  node.kind = SearchKind::kLike;
+  std::optional<SearchPattern> value = parse_value(false, true);
+  if (!value) return nullptr;
+  node.values.push_back(*std::move(value));
+  return finish(std::move(node), start);
 }
 
 // Behind the operator: `=~"regex"`, `<<="network"`, and Splunk's `=CASE(x)`.
@@ -514,14 +511,6 @@ SearchPtr SearchParser::parse_in(SearchExpr node, std::size_t start) {
   } while (!at_end());
   if (!cursor_.accept(')')) return context_.fail_here("expected ',' or ')'");
   return finish_condition(std::move(node), start);
-}
-
-SearchPtr SearchParser::parse_like(SearchExpr node, std::size_t start) {
-  node.kind = SearchKind::kLike;
-  std::optional<SearchPattern> value = parse_value(false, true);
-  if (!value) return nullptr;
-  node.values.push_back(*std::move(value));
-  return finish(std::move(node), start);
 }
 
 std::optional<SearchPattern> SearchParser::parse_value(bool in_list, bool like) {

@@ -157,31 +157,15 @@ std::optional<std::string> Cursor::read_quoted() {
 }
 
 std::string unescape(std::string_view raw) {
+  constexpr std::string_view kEscapes = "\"'\\`ntr";
+  constexpr std::string_view kMeanings = "\"'\\`\n\t\r";
   std::string result;
   result.reserve(raw.size());
   for (std::size_t i = 0; i < raw.size(); ++i) {
     const char next = raw[i] == '\\' && i + 1 < raw.size() ? raw[i + 1] : '\0';
-    switch (next) {
-      case '"':
-      case '\'':
-      case '\\':
-      case '`':
-        result += next;
-        break;
-      case 'n':
-        result += '\n';
-        break;
-      case 't':
-        result += '\t';
-        break;
-      case 'r':
-        result += '\r';
-        break;
-      default:
-        result += raw[i];
-        continue;
-    }
-    ++i;
+    const std::size_t known = kEscapes.find(next);
+    result += known == std::string_view::npos ? raw[i] : kMeanings[known];
+    if (known != std::string_view::npos) ++i;
   }
   return result;
 }

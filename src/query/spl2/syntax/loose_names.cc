@@ -1,6 +1,5 @@
 #include "query/spl2/syntax/loose_names.h"
 
-#include <algorithm>
 #include <string>
 #include <utility>
 

@@ -7,9 +7,9 @@
 #include <optional>
 #include <string>
 #include <string_view>
-
 #include <variant>
 #include <vector>
+
 #include "query/spl2/ast.h"
 #include "query/spl2/syntax/context.h"
 
