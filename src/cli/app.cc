@@ -65,9 +65,7 @@ bool has_index_flag(std::span<const std::string> arguments) {
 
 bool has_flag(std::span<const std::string> arguments, std::string_view name,
               std::string_view short_name) {
-  return std::ranges::any_of(arguments, [&](const std::string& argument) {
-    return argument == name || argument == short_name;
-  });
+  return std::ranges::contains(arguments, name) || std::ranges::contains(arguments, short_name);
 }
 
 bool has_input(const StandardStreams& streams, std::span<const std::string> arguments) {
@@ -148,8 +146,7 @@ Request without_command(const StandardStreams& streams, std::vector<std::string>
 }
 
 Error unknown_command(std::string_view word) {
-  const auto unbuilt = unbuilt_commands();
-  if (std::ranges::find(unbuilt, word) != unbuilt.end())
+  if (std::ranges::contains(unbuilt_commands(), word))
     return Error{ErrorCode::kInvalidArgument,
                  "command '" + std::string(word) + "' is not part of this build",
                  "see lynxdb help for those that are"};
@@ -174,8 +171,7 @@ Result<Request> understand(const StandardStreams& streams, std::vector<std::stri
     request.arguments = std::move(arguments);
     return request;
   }
-  const auto unbuilt = unbuilt_commands();
-  const bool is_unbuilt = std::ranges::find(unbuilt, word) != unbuilt.end();
+  const bool is_unbuilt = std::ranges::contains(unbuilt_commands(), word);
   const auto nearest = base::suggest(word, kNamesForTypos);
   // `lynxdb ingst app.log` is no search for "ingst".
   const bool is_query = has_input(streams, arguments) ||
@@ -280,30 +276,33 @@ int run(std::vector<std::string> arguments) {
   ::signal(SIGPIPE, SIG_IGN);
   ::signal(SIGXFSZ, SIG_IGN);  // A file-size limit is an error of the write, as a full disk is.
 
-  const Result<Request> request = understand(session.streams, std::move(arguments));
-  if (!request.has_value()) return usage_error(session, request.error());
-  if (request->command == nullptr) {
-    if (!request->arguments.empty()) {
+  const Request request =
+      TRY(or_usage_error(session, understand(session.streams, std::move(arguments))));
+  if (request.command == nullptr) {
+    if (!request.arguments.empty()) {
       // Flags without a command: they must still be right.
       Arguments unused;
       FlagSet flags;
       declare_global_flags(flags, unused);
-      const auto parsed = flags.parse(request->arguments);
+      const auto parsed = flags.parse(request.arguments);
       if (!parsed.has_value() || !parsed->empty())
         return usage_error(session,
                            parsed.has_value() ? unknown_command(parsed->front()) : parsed.error());
     }
     return print_data(session.console, kWelcome) ? kExitOk : kExitFailure;
   }
-  const Result<> prepared = prepare(session, *request);
-  if (!prepared.has_value()) return usage_error(session, prepared.error());
-  if (session.arguments.help && request->command != &kHelpCommand) {
-    const std::string help = command_help(*request->command);
+  TRY(or_usage_error(session, prepare(session, request)));
+  if (session.arguments.help && request.command != &kHelpCommand) {
+    const std::string help = command_help(*request.command);
     return print_data(session.console, help) ? kExitOk : kExitFailure;
   }
-  if (!request->hint.empty()) session.console.hint(request->hint);
-  hint_at_file(session, *request->command);
-  const int code = request->command->run(session);
+  if (!request.hint.empty()) session.console.hint(request.hint);
+  hint_at_file(session, *request.command);
+  const Command& command = *request.command;
+  if (command.arguments.empty() && !command.checks_arguments &&
+      !session.arguments.positionals.empty())
+    return wrong_arguments(session, command, std::string(command.name) + " takes no arguments");
+  const int code = command.run(session);
   const bool is_partial = session.unread->report(session.console);
   return is_partial && (code == kExitOk || code == kExitEmpty) ? kExitFailure : code;
 }

@@ -13,14 +13,16 @@ namespace lynxdb::cli {
 
 struct Command {
   std::string_view name;
-  std::string_view alias;      // May be empty.
-  std::string_view arguments;  // "QUERY", for the usage line.
+  std::string_view alias{};
+  std::string_view arguments{};  // "QUERY", for the usage line. If empty, any are refused.
   std::string_view summary;
-  void (*declare_flags)(FlagSet& flags, Arguments& arguments);  // Its own, beside the global ones.
-  int (*run)(const Session& session);                           // The exit code.
-  bool reads_settings;  // Works with the configuration; the others work whatever is in it.
+  // Its own, beside the global ones.
+  void (*declare_flags)(FlagSet&, Arguments&) = [](FlagSet&, Arguments&) {};
+  int (*run)(const Session& session);  // The exit code.
+  bool reads_settings = true;          // Otherwise it works whatever is in the configuration.
   // How many words stand before the names of files (file_words.h); 0: it takes no files there.
   std::size_t words_before_files = 0;
+  bool checks_arguments = false;  // `run` does so itself, although `arguments` is empty.
 };
 
 extern const Command kQueryCommand;
@@ -104,5 +106,8 @@ std::string overview_help();
 
 // Reports arguments that the command does not take, with its usage, and gives kExitUsage.
 int wrong_arguments(const Session& session, const Command& command, std::string_view message);
+// The same for "`what` 'WORD'", with the nearest of `actions`.
+int unknown_action(const Session& session, const Command& command, std::string_view what,
+                   const std::string& word, std::span<const std::string_view> actions);
 
 }  // namespace lynxdb::cli

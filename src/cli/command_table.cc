@@ -1,4 +1,5 @@
-#include <algorithm>
+#include <fmt/ranges.h>
+
 #include <array>
 #include <filesystem>
 #include <ranges>
@@ -8,6 +9,7 @@
 
 #include "cli/command.h"
 #include "cli/exit_code.h"
+#include "platform/base/suggest.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -50,18 +52,11 @@ constexpr auto kUnbuilt = std::to_array<std::string_view>(
     {"install", "uninstall", "ui", "open", "share", "init", "upgrade"});
 
 std::string flag_usage(const FlagSet::Flag& flag) {
-  std::string names;
-  for (const std::string& name : std::views::reverse(flag.names)) {
-    if (!names.empty()) names += ", ";
-    names += name;
-  }
+  std::string names = fmt::format("{}", fmt::join(std::views::reverse(flag.names), ", "));
   if (flag.names.size() == 1) names.insert(0, "    ");
   if (!flag.placeholder.empty()) names += " " + flag.placeholder;
-  if (flag.kind == FlagSet::Kind::kChoice) {
-    names += "[=";
-    for (const std::string_view choice : flag.choices)
-      names += std::string(choice) + (choice == flag.choices.back() ? "]" : "|");
-  }
+  if (flag.kind == FlagSet::Kind::kChoice)
+    names += fmt::format("[={}]", fmt::join(flag.choices, "|"));
   return names;
 }
 
@@ -184,6 +179,14 @@ int wrong_arguments(const Session& session, const Command& command, std::string_
     session.console.hint("to search the file for this word: lynxdb query " + session.command_word +
                          " " + words.front());
   return kExitUsage;
+}
+
+int unknown_action(const Session& session, const Command& command, std::string_view what,
+                   const std::string& word, std::span<const std::string_view> actions) {
+  const auto nearest = base::suggest(word, actions);
+  return wrong_arguments(
+      session, command,
+      std::string(what) + " '" + word + "'" + (nearest ? ": did you mean " + *nearest + "?" : ""));
 }
 
 }  // namespace lynxdb::cli

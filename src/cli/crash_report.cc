@@ -11,7 +11,6 @@
 #include <atomic>
 #include <climits>
 #include <csignal>
-#include <cstdint>
 #include <utility>
 
 #include "cli/build_info.h"

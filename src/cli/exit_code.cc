@@ -47,4 +47,9 @@ int command_error(const Session& session, std::string_view message, std::string_
   return kExitFailure;
 }
 
+int input_error(const Session& session, const base::Error& error) {
+  session.console.error(error);
+  return error.code == ErrorCode::kInvalidArgument ? kExitUsage : kExitFailure;
+}
+
 }  // namespace lynxdb::cli

@@ -1,9 +1,11 @@
 // Exit codes: part of what scripts rely on (docs/guide/cli.md).
 #pragma once
 
+#include <expected>
 #include <string_view>
+#include <utility>
 
-#include "platform/base/error.h"
+#include "platform/base/result.h"
 
 namespace lynxdb::cli {
 
@@ -31,5 +33,35 @@ int usage_error(const Session& session, std::string_view message, std::string_vi
 // These report any other failure, and return kExitFailure.
 int command_error(const Session& session, const base::Error& error);
 int command_error(const Session& session, std::string_view message, std::string_view hint = "");
+
+// Reports an error of files or their flags: kExitUsage for kInvalidArgument, else kExitFailure.
+int input_error(const Session& session, const base::Error& error);
+
+// A value, or the exit code of an error that has been reported. TRY() takes the value, or returns
+// the code, so use it only in a function that returns an exit code.
+template <typename T = void>
+using OrExit = std::expected<T, int>;
+
+// `report` takes the error, and returns its exit code.
+template <typename T>
+OrExit<T> or_exit(Result<T> result, const auto& report) {
+  if (!result) return std::unexpected(report(result.error()));
+  if constexpr (std::is_void_v<T>)
+    return {};
+  else
+    return *std::move(result);
+}
+template <typename T>
+OrExit<T> or_usage_error(const Session& session, Result<T> result) {
+  return or_exit(std::move(result), [&](const Error& why) { return usage_error(session, why); });
+}
+template <typename T>
+OrExit<T> or_command_error(const Session& session, Result<T> result) {
+  return or_exit(std::move(result), [&](const Error& why) { return command_error(session, why); });
+}
+template <typename T>
+OrExit<T> or_input_error(const Session& session, Result<T> result) {
+  return or_exit(std::move(result), [&](const Error& why) { return input_error(session, why); });
+}
 
 }  // namespace lynxdb::cli

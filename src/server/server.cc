@@ -8,32 +8,24 @@
 #include "server/auth/gate.h"
 #include "server/auth/role_warnings.h"
 #include "server/backup/backup_api.h"
-#include "server/cluster/flush_route.h"
-#include "server/cluster/share_store_route.h"
-#include "server/dashboards/dashboard_routes.h"
 #include "server/definitions/definition_routes.h"
 #include "server/deletes/delete_api.h"
 #include "server/http/front.h"
 #include "server/live/event_streams.h"
 #include "server/loki/rule_routes.h"
 #include "server/loki/tail_route.h"
-#include "server/lookups/lookup_routes.h"
 #include "server/metrics/memory_report.h"
 #include "server/metrics/metric_names.h"
-#include "server/pipelines/pipeline_routes.h"
 #include "server/query/batch_route.h"
 #include "server/query/cache_routes.h"
 #include "server/receivers/receiver_routes.h"
 #include "server/routes/index_routes.h"
-#include "server/routes/mcp_route.h"
 #include "server/routes/openapi_route.h"
 #include "server/routes/route_queue.h"
 #include "server/routes/routes.h"
 #include "server/shippers/delivery.h"
-#include "server/shippers/shippers_route.h"
 #include "server/sockets/socket_doors.h"
 #include "server/ui/page.h"
-#include "server/usage/usage_route.h"
 #include "server/views/view_review.h"
 #include "server/views/view_routes.h"
 #include "services/host/services.h"
@@ -230,18 +222,24 @@ class RunningServer final : public Server {
         router,
         {definitions_, services_.rule_lists, services_.queries, node_.metadata, node_.catch_up},
         workers_.alerts);
-    add_pipeline_routes(router, api_, services_.pipelines);
-    add_usage_route(router, api_, services_.usage);
-    add_all_routes(router, api_);
+    for (const auto add :
+         {add_pipeline_routes, add_usage_route,   add_ingest_routes,   add_es_routes,
+          add_otlp_routes,     add_loki_routes,   add_hec_routes,      add_journal_route,
+          add_datadog_routes,  add_query_routes,  add_tail_route,      add_job_routes,
+          add_event_route,     add_explain_route, add_histogram_route, add_field_routes,
+          add_source_routes,   add_status_routes, add_cluster_routes,  add_cluster_admin_routes,
+          add_metrics_route,   add_auth_routes,   add_sign_in_routes,  add_search_routes})
+      add(router, api_);
+    add_language_route(router);
     add_batch_route(router, api_);
     add_lookup_routes(router, api_, workers_.lookups);
     add_cache_routes(router, api_);
-    add_dashboard_routes(router, api_, {definitions_, node_.metadata, node_.catch_up});
+    add_dashboard_routes(router, api_);
     add_mcp_route(router, api_, config.http.cors_origins);
     add_loki_tail_route(router, api_);
     add_openapi_route(router);
     add_shippers_route(router, api_, *services_.shippers, services_.messenger);
-    add_index_routes(router, api_, workers_.indexes, node_.catch_up);
+    add_index_routes(router, api_, workers_.indexes);
   }
 
   void check(std::vector<base::Problem>& out) const {

@@ -31,23 +31,16 @@ int test_alert_rules(const Session& session, AlertOperands operands);
 int list_receivers(const Session& session, AlertOperands operands);
 int test_receiver(const Session& session, AlertOperands operands);
 
-// Whether output is for people: a terminal without --format, or --format table.
-bool shows_alert_table(const Session& session);
-
 // JSON objects: as a table of `table_row` for people, else complete.
 int print_alert_items(const Session& session, const std::vector<std::string>& items,
                       const std::function<std::string(const std::string&)>& table_row);
 
-// The elements of the array `name` in `object`.
-std::vector<std::string> alert_items(std::string_view object, std::string_view name);
 // The strings in the array `name`.
 std::vector<std::string> alert_strings(std::string_view object, std::string_view name);
 // The member `labels` as "host=a service=api", without the label `omitted`.
 std::string alert_labels_text(std::string_view object, std::string_view omitted = "");
 // The time `name`, to the second; "" if there is none.
 std::string alert_time_text(std::string_view object, std::string_view name);
-// One line that a terminal cannot take for commands.
-std::string visible_alert_text(std::string_view text);
 // The member `problems`, on standard error.
 void warn_of_alert_problems(const Session& session, std::string_view object);
 

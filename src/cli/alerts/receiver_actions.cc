@@ -9,48 +9,44 @@ namespace lynxdb::cli {
 namespace {
 
 std::string receiver_table_row(const std::string& receiver) {
-  std::string row;
-  event::JsonWriter out(row);
-  out.begin_object();
+  event::JsonObject out;
   if (const auto team = json_member(receiver, "team")) out.name("team").raw(*team);
   for (const char* name : {"name", "type", "state", "queued", "delivered", "failed"})
     out.name(name).raw(json_member(receiver, name).value_or("null"));
-  out.member("last success", alert_time_text(receiver, "last_success")).end_object();
-  return row;
+  out.member("last success", alert_time_text(receiver, "last_success"));
+  return out.finish();
 }
 
 }  // namespace
 
 int list_receivers(const Session& session, AlertOperands /*operands*/) {
-  const CallOutcome answer = get_from_server(session, "/api/v1/receivers");
-  if (!answer.data) return answer.exit_code;
-  const std::vector<std::string> receivers = alert_items(*answer.data, "receivers");
+  const ServerReply answer = TRY(get_from_server(session, "/api/v1/receivers"));
+  const std::vector<std::string> receivers = json_items(answer.data, "receivers");
   if (receivers.empty())
     session.console.hint("there are no receivers; define one with `lynxdb apply`");
   const int code = print_alert_items(session, receivers, receiver_table_row);
-  warn_of_alert_problems(session, *answer.data);
+  warn_of_alert_problems(session, answer.data);
   return code;
 }
 
 int test_receiver(const Session& session, AlertOperands operands) {
   const std::string& name = operands[0];
-  const CallOutcome answer =
+  const ServerReply answer = TRY(
       ask_server(session, "POST",
-                 for_team(session, "/api/v1/receivers/" + base::percent_encode(name) + "/test"));
-  if (!answer.data) return answer.exit_code;
+                 for_team(session, "/api/v1/receivers/" + base::percent_encode(name) + "/test")));
   if (session.arguments.format)
-    if (const int code = print_object(session, *answer.data); code != kExitOk) return code;
-  const std::string error = visible_alert_text(json_string_member(*answer.data, "error"));
+    if (const int code = print_object(session, answer.data); code != kExitOk) return code;
+  const std::string error = visible_text(json_string_member(answer.data, "error"));
   if (error.empty()) {
     session.console.note(name + " accepted the test message");
     return kExitOk;
   }
-  const bool is_partial = json_member(*answer.data, "delivered") == "true";
-  session.console.error(
+  const bool is_partial = json_member(answer.data, "delivered") == "true";
+  return command_error(
+      session,
       (is_partial ? "the test message reached only part of " : "cannot deliver to ") + name + ": " +
           error,
       "check its definition, or alerts.receivers." + name + " in the server's configuration");
-  return kExitFailure;
 }
 
 }  // namespace lynxdb::cli

@@ -66,8 +66,8 @@ Result<std::string> test_offline(const Session& session, const DefinitionFiles& 
       !options.to_ns, limits);
 }
 
-CallOutcome test_on_server(Session session, const DefinitionFiles& loaded,
-                           const query::QueryOptions& options) {
+OrExit<ServerReply> test_on_server(Session session, const DefinitionFiles& loaded,
+                                   const query::QueryOptions& options) {
   const std::chrono::nanoseconds time = options.timeout.value_or(std::chrono::minutes(2));
   std::string rules;
   for (const catalog::Definition& definition : loaded.definitions) {
@@ -76,23 +76,21 @@ CallOutcome test_on_server(Session session, const DefinitionFiles& loaded,
     if (definition.kind->name == catalog::kAlertsKind.name || is_query_definition(*definition.kind))
       rules += fmt::format("---\n{}\n", text);
   }
-  std::string body;
-  event::JsonWriter out(body);
-  out.begin_object().member("rules", rules.empty() ? "#" : rules);
+  event::JsonObject out;
+  out.member("rules", rules.empty() ? "#" : rules);
   out.member("timeout", base::duration_text(time.count()));
   if (options.from_ns) out.member("from", event::ValueView::timestamp(*options.from_ns));
   if (options.to_ns) out.member("to", event::ValueView::timestamp(*options.to_ns));
-  out.end_object();
   session.arguments.timeout = base::duration_text((2 * time + std::chrono::seconds(30)).count());
-  return ask_server(session, "POST", "/api/v1/alerts/test", body);
+  return ask_server(session, "POST", "/api/v1/alerts/test", out.finish());
 }
 
 // One row for each alert in each message, in time order.
 TestRows test_rows(const std::string& report) {
   TestRows rows;
-  for (const std::string& rule : alert_items(report, "rules")) {
-    for (const std::string& message : alert_items(rule, "messages")) {
-      for (const std::string& alert : alert_items(message, "alerts")) {
+  for (const std::string& rule : json_items(report, "rules")) {
+    for (const std::string& message : json_items(rule, "messages")) {
+      for (const std::string& alert : json_items(message, "alerts")) {
         event::JsonWriter out(rows.emplace_back());
         out.begin_object().member("time", json_string_member(message, "time"));
         out.member("group", json_string_member(rule, "group"));
@@ -108,29 +106,26 @@ TestRows test_rows(const std::string& report) {
 }
 
 std::string test_table_row(const std::string& row) {
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object();
+  event::JsonObject out;
   for (const char* name : {"time", "rule", "status", "summary"})
     out.member(name, json_string_member(row, name));
-  out.end_object();
-  return text;
+  return out.finish();
 }
 
 // Returns whether the report covers the whole range and lists every message.
 bool summarize_test(const Session& session, const std::string& report, const RuleWarnings& shown) {
   bool is_complete = true;
-  for (const std::string& rule : alert_items(report, "rules")) {
-    const std::string name = visible_alert_text(json_string_member(rule, "name"));
+  for (const std::string& rule : json_items(report, "rules")) {
+    const std::string name = visible_text(json_string_member(rule, "name"));
     const std::string count = json_member(rule, "message_count").value_or("0");
-    const std::string listed = std::to_string(alert_items(rule, "messages").size());
+    const std::string listed = std::to_string(json_items(rule, "messages").size());
     const bool is_truncated = json_member(rule, "truncated") == "true";
     session.console.note(fmt::format("{}: {} message{} from {} to {}", name, count,
                                      count == "1" ? "" : "s", alert_time_text(rule, "from"),
                                      alert_time_text(rule, "to")));
     for (const std::string& hint : alert_strings(rule, "hints"))
       if (!shown.contains({json_string_member(rule, "name"), hint}))
-        session.console.hint(name + ": " + visible_alert_text(hint));
+        session.console.hint(name + ": " + visible_text(hint));
     if (is_truncated)
       session.console.hint(name +
                            ": only the newest part of the range was tested; narrow the "
@@ -176,20 +171,18 @@ int compare_with_expectations(const Session& session, const TestRows& expected, 
     const auto found = std::ranges::find_if(
         rows, [&](const std::string& row) { return fits_expectation(line, row); });
     if (found == rows.end())
-      differences += "missing:    " + visible_alert_text(line) + "\n";
+      differences += "missing:    " + visible_text(line) + "\n";
     else
       rows.erase(found);
   }
-  for (const std::string& row : rows)
-    differences += "unexpected: " + visible_alert_text(row) + "\n";
+  for (const std::string& row : rows) differences += "unexpected: " + visible_text(row) + "\n";
   if (differences.empty()) {
     session.console.note("ok: " + output::counted(expected.size(), "alert") + " as expected");
     return kExitOk;
   }
   session.console.print(differences);
-  session.console.error("the alerts differ from " +
-                        session.arguments.own<AlertsFlags>().expect.value_or(""));
-  return kExitFailure;
+  return command_error(session, "the alerts differ from " +
+                                    session.arguments.own<AlertsFlags>().expect.value_or(""));
 }
 
 }  // namespace
@@ -201,32 +194,21 @@ int test_alert_rules(const Session& given, AlertOperands operands) {
       load_definitions(session.console, operands.first(1), session.arguments.dialect.value_or(""));
   if (!loaded) return kExitUsage;
   const RuleWarnings warnings = warn_of_rule_mistakes(session, *loaded);
-  const Result<query::QueryOptions> options = query_options(session);
-  if (!options) return usage_error(session, options.error());
+  const query::QueryOptions options = TRY(or_usage_error(session, query_options(session)));
   const auto& own = session.arguments.own<AlertsFlags>();
-  const Result<TestRows> expected = own.expect ? read_expectations(*own.expect) : TestRows();
-  if (!expected) return usage_error(session, expected.error());
-  std::string report;
-  if (choose_mode(session) == Mode::kServer) {
-    const CallOutcome outcome = test_on_server(session, *loaded, *options);
-    if (!outcome.data) return outcome.exit_code;
-    report = *outcome.data;
-  } else {
-    const Result<std::string> tested = test_offline(session, *loaded, *options);
-    if (!tested) {
-      session.console.error(tested.error());
-      return tested.error().code == ErrorCode::kInvalidArgument ? kExitUsage : kExitFailure;
-    }
-    report = *tested;
-  }
+  const TestRows expected =
+      TRY(or_usage_error(session, own.expect ? read_expectations(*own.expect) : TestRows()));
+  const std::string report =
+      choose_mode(session) == Mode::kServer
+          ? TRY(test_on_server(session, *loaded, options)).data
+          : TRY(or_input_error(session, test_offline(session, *loaded, options)));
   const TestRows rows = test_rows(report);
   const int printed =
       own.expect || rows.empty() ? kExitOk : print_alert_items(session, rows, test_table_row);
   const bool is_complete = summarize_test(session, report, warnings);
   if (!own.expect) return printed;
-  if (is_complete) return compare_with_expectations(session, *expected, rows);
-  session.console.error("an incomplete result cannot be compared with --expect");
-  return kExitFailure;
+  if (is_complete) return compare_with_expectations(session, expected, rows);
+  return command_error(session, "an incomplete result cannot be compared with --expect");
 }
 
 }  // namespace lynxdb::cli

@@ -1,11 +1,10 @@
-#include "cli/cluster/cluster_rebuild.h"
-
+// lynxdb cluster rebuild: a cluster whose nodes lost their disks goes on from the object store.
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <vector>
 
-#include "cli/cluster/cluster_flags.h"
+#include "cli/cluster/cluster_actions.h"
 #include "cli/exit_code.h"
 #include "cli/remote/server_call.h"
 #include "consensus/metadata/live_objects.h"
@@ -30,9 +29,8 @@ std::string holders_of(const RebuildSource& source) {
 }
 
 std::string row_of(const RebuildSource& source) {
-  std::string row;
-  event::JsonWriter out(row);
-  out.begin_object().member("cluster_id", source.manifest.cluster_id);
+  event::JsonObject out;
+  out.member("cluster_id", source.manifest.cluster_id);
   out.member("manifest_version", source.manifest.version);
   out.member("written", event::timestamp_text(source.manifest.written_ns));
   out.member("partitions", source.state.partitions.size());
@@ -41,8 +39,8 @@ std::string row_of(const RebuildSource& source) {
   out.member("missing_objects", source.missing.size());
   out.member("lost_events", source.unlisted_events);
   out.member("goes_on_as", source.goes_on_as);
-  out.member("lease_held_by", holders_of(source)).end_object();
-  return row;
+  out.member("lease_held_by", holders_of(source));
+  return out.finish();
 }
 
 int show(const Session& session, const std::vector<RebuildSource>& sources) {
@@ -186,78 +184,71 @@ Result<> take_over(const Session& session, const config::ServerConfig& config,
   return {};
 }
 
-Result<std::unique_ptr<io::ObjectStore>> configured_objects(const config::ServerConfig& config) {
+struct ConfiguredStore {
+  config::ServerConfig config;
+  std::unique_ptr<io::ObjectStore> objects;
+};
+
+Result<ConfiguredStore> configured_store(const Session& session) {
+  auto config = TRY(config::make_server_config(session.settings, config::this_machine()));
   auto objects = TRY(node::open_objects(config));
   if (objects == nullptr)
     return Error{ErrorCode::kInvalidArgument, "no object store is configured",
                  "--config FILE names the configuration of a node"};
-  return objects;
+  return ConfiguredStore{std::move(config), std::move(objects)};
 }
 
 }  // namespace
 
 int rebuild_cluster(const Session& session, const std::string& cluster_id) {
-  const auto config = config::make_server_config(session.settings, config::this_machine());
-  if (!config) return command_error(session, config.error());
-  const auto objects = configured_objects(*config);
-  if (!objects) return command_error(session, objects.error());
-  auto sources = node::rebuild_sources(**objects);
-  if (!sources) return command_error(session, sources.error());
+  const ConfiguredStore store = TRY(or_command_error(session, configured_store(session)));
+  auto sources = TRY(or_command_error(session, node::rebuild_sources(*store.objects)));
   if (session.arguments.dry_run && cluster_id.empty()) {
-    for (const RebuildSource& source : *sources) list_missing(session, source);
-    return show(session, *sources);
+    for (const RebuildSource& source : sources) list_missing(session, source);
+    return show(session, sources);
   }
-  const auto source = choose(*std::move(sources), cluster_id);
-  if (!source) return command_error(session, source.error());
-  list_missing(session, *source);
-  if (!source->missing.empty() && !source->lease_holders.empty())
-    warn_of_rebuild(session, "the cluster may still be running (nodes: " + holders_of(*source) +
+  const auto source = TRY(or_command_error(session, choose(std::move(sources), cluster_id)));
+  list_missing(session, source);
+  if (!source.missing.empty() && !source.lease_holders.empty())
+    warn_of_rebuild(session, "the cluster may still be running (nodes: " + holders_of(source) +
                                  "), so this list may be out of date");
-  auto done = check(*source, session.arguments.own<ClusterFlags>().accept_loss);
-  if (done) done = take_over(session, *config, **objects, *source);
-  return done ? show(session, {*source}) : command_error(session, done.error());
+  TRY(or_command_error(session, check(source, session.arguments.own<ClusterFlags>().accept_loss)));
+  TRY(or_command_error(session, take_over(session, store.config, *store.objects, source)));
+  return show(session, {source});
 }
 
 int reclaim_cluster(const Session& session, const std::string& cluster_id) {
-  const auto config = config::make_server_config(session.settings, config::this_machine());
-  if (!config) return command_error(session, config.error());
-  const auto objects = configured_objects(*config);
-  if (!objects) return command_error(session, objects.error());
+  const ConfiguredStore store = TRY(or_command_error(session, configured_store(session)));
   const Arguments& flags = session.arguments;
   const auto& own = flags.own<ClusterFlags>();
-  const auto fenced = node::reclaim_cluster(
-      **objects, cluster_id,
-      {.dry_run = flags.dry_run, .force = own.force, .accept_loss = own.accept_loss});
-  if (!fenced) return command_error(session, fenced.error());
+  const auto fenced = TRY(or_command_error(
+      session,
+      node::reclaim_cluster(
+          *store.objects, cluster_id,
+          {.dry_run = flags.dry_run, .force = own.force, .accept_loss = own.accept_loss})));
   warn_of_rebuild(
       session,
       fmt::format("events that only cluster {} received {} deleted after storage.deletion_grace; "
                   "export them first if you need them",
-                  *fenced, flags.dry_run ? "would be" : "will be"));
-  std::string row;
-  event::JsonWriter out(row);
-  out.begin_object().member("owner", cluster_id).member("fenced", *fenced).end_object();
-  return print_rows(session, std::vector<std::string>{row});
+                  fenced, flags.dry_run ? "would be" : "will be"));
+  event::JsonObject out;
+  out.member("owner", cluster_id).member("fenced", fenced);
+  return print_rows(session, std::vector<std::string>{out.finish()});
 }
 
 int claim_cluster(const Session& session, const std::string& token) {
-  const auto config = config::make_server_config(session.settings, config::this_machine());
-  if (!config) return command_error(session, config.error());
-  const auto objects = configured_objects(*config);
-  if (!objects) return command_error(session, objects.error());
+  const ConfiguredStore store = TRY(or_command_error(session, configured_store(session)));
   const Arguments& flags = session.arguments;
-  const auto cluster_id = storage::claim_history(**objects, token, flags.dry_run || !flags.yes);
-  if (!cluster_id) return command_error(session, cluster_id.error());
+  const auto cluster_id = TRY(or_command_error(
+      session, storage::claim_history(*store.objects, token, flags.dry_run || !flags.yes)));
   warn_of_rebuild(session,
                   "the owner deletes the events and definitions that only another copy has; run "
                   "`lynxdb verify` afterwards, because that copy may have deleted segments");
   if (!flags.dry_run && !flags.yes)
-    return command_error(session, Error{ErrorCode::kConflict, "nothing was changed",
-                                        "add --yes to make this copy the owner"});
-  std::string row;
-  event::JsonWriter out(row);
-  out.begin_object().member("cluster_id", *cluster_id).member("owner", token).end_object();
-  return print_rows(session, std::vector<std::string>{row});
+    return command_error(session, "nothing was changed", "add --yes to make this copy the owner");
+  event::JsonObject out;
+  out.member("cluster_id", cluster_id).member("owner", token);
+  return print_rows(session, std::vector<std::string>{out.finish()});
 }
 
 }  // namespace lynxdb::cli

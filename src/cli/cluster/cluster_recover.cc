@@ -1,8 +1,7 @@
-#include "cli/cluster/cluster_recover.h"
-
+// lynxdb cluster recover: a cluster that lost most of its disks continues from one node.
 #include <string_view>
 
-#include "cli/cluster/cluster_flags.h"
+#include "cli/cluster/cluster_actions.h"
 #include "cli/exit_code.h"
 #include "cli/remote/server_call.h"
 #include "consensus/metadata/deletes.h"
@@ -20,9 +19,8 @@ constexpr std::string_view kAfterRecovery =
 int print_recovery_preview(const Session& session, const node::RecoveryFindings& found) {
   const node::RecoveryPreview preview = node::preview_recovery(found);
   const metadata::State& state = found.metadata.state;
-  std::string json;
-  event::JsonWriter out(json);
-  out.begin_object().member("cluster_id", state.cluster_id);
+  event::JsonObject out;
+  out.member("cluster_id", state.cluster_id);
   out.member("node", found.survivor.identity.node_name);
   out.member("metadata_from", std::string(found.metadata.was_behind ? "manifest" : "node"));
   out.member("segments", state.segments.size()).member("flushed_events", preview.flushed_events);
@@ -31,8 +29,8 @@ int print_recovery_preview(const Session& session, const node::RecoveryFindings&
   out.member("pending_deletes", metadata::pending_deletes(state).size());
   out.member("partitions", state.partitions.size()).name("partitions_at_risk").begin_array();
   for (const metadata::PartitionId id : preview.at_risk) out.number(id.value());
-  out.end_array().end_object();
-  const int printed = print_object(session, json);
+  out.end_array();
+  const int printed = print_object(session, out.finish());
   for (const std::string& warning : preview.warnings) session.console.print("warning: " + warning);
   return printed;
 }
@@ -40,11 +38,10 @@ int print_recovery_preview(const Session& session, const node::RecoveryFindings&
 }  // namespace
 
 int recover_cluster(const Session& session, const std::string& /*operand*/) {
-  const auto config = config::make_server_config(session.settings, config::this_machine());
-  if (!config) return command_error(session, config.error());
-  auto recovery = node::SurvivorRecovery::inspect(*config);
-  if (!recovery) return command_error(session, recovery.error());
-  const node::RecoveryFindings& found = recovery->findings();
+  const auto config = TRY(or_command_error(
+      session, config::make_server_config(session.settings, config::this_machine())));
+  auto recovery = TRY(or_command_error(session, node::SurvivorRecovery::inspect(config)));
+  const node::RecoveryFindings& found = recovery.findings();
   if (const int printed = print_recovery_preview(session, found); printed != kExitOk)
     return printed;
   if (node::is_recovered(found)) {
@@ -54,16 +51,14 @@ int recover_cluster(const Session& session, const std::string& /*operand*/) {
   }
   const Arguments& flags = session.arguments;
   const auto& own = flags.own<ClusterFlags>();
-  const auto safe =
-      node::check_recovery(found, {.force = own.force, .accept_loss = own.accept_loss});
-  if (!safe) return command_error(session, safe.error());
+  TRY(or_command_error(
+      session, node::check_recovery(found, {.force = own.force, .accept_loss = own.accept_loss})));
   if (flags.dry_run) return kExitOk;
   if (!flags.yes)
-    return command_error(session, Error{ErrorCode::kConflict, "nothing was changed",
-                                        "add --yes to continue the cluster from this node"});
-  if (const auto alone = own.force ? Result<>() : recovery->check_no_copy_runs(); !alone)
-    return command_error(session, alone.error());
-  if (const auto done = recovery->carry_out(); !done)
+    return command_error(session, "nothing was changed",
+                         "add --yes to continue the cluster from this node");
+  TRY(or_command_error(session, own.force ? Result<>() : recovery.check_no_copy_runs()));
+  if (const auto done = recovery.carry_out(); !done)
     return command_error(session, Error{done.error().code, done.error().message,
                                         "remove the cause, and run the command again"});
   session.console.note(found.engine == node::RecoveredEngine::kSingleServer

@@ -1,10 +1,10 @@
-#include "cli/cluster/drain_wait.h"
-
+// `lynxdb cluster drain --wait`: blocks until a node can be stopped.
 #include <fmt/format.h>
 
 #include <chrono>
 #include <thread>
 
+#include "cli/cluster/cluster_actions.h"
 #include "cli/exit_code.h"
 #include "cli/remote/server_call.h"
 #include "cli/remote/server_failure.h"
@@ -42,8 +42,8 @@ std::optional<std::uint64_t> replicas_on_node(const std::string& status, const s
 }
 
 int wait_until_drained(const Session& session, const std::string& node) {
-  const auto limit = base::parse_duration_setting(session.arguments.timeout.value_or("1h"));
-  if (!limit) return report_failure(session.console, limit.error());
+  const auto limit = TRY(
+      or_failure(session, base::parse_duration_setting(session.arguments.timeout.value_or("1h"))));
   const auto began = std::chrono::steady_clock::now();
   std::string reported;
   while (true) {
@@ -53,7 +53,7 @@ int wait_until_drained(const Session& session, const std::string& node) {
                                       : "cannot read the cluster's status: " + left.error().message;
     if (progress != reported) session.console.note(progress);
     reported = progress;
-    if (limit->count() != 0 && std::chrono::steady_clock::now() - began >= *limit)
+    if (limit.count() != 0 && std::chrono::steady_clock::now() - began >= limit)
       return report_failure(
           session.console,
           Error{ErrorCode::kTimeout, fmt::format("node '{}' was not drained in time", node),

@@ -2,11 +2,11 @@
 #include <algorithm>
 #include <array>
 #include <limits>
+#include <ranges>
 
 #include "cli/alerts/alert_actions.h"
 #include "cli/command.h"
 #include "cli/exit_code.h"
-#include "platform/base/suggest.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -68,39 +68,31 @@ std::optional<std::string> misplaced_alert_flag(const AlertAction& action, Argum
   return std::nullopt;
 }
 
-int unknown_alert_action(const Session& session, const std::string& word) {
-  std::vector<std::string_view> names;
-  for (const AlertAction& action : kAlertActions) names.push_back(action.name);
-  const auto nearest = base::suggest(word, names);
-  return wrong_arguments(
-      session, kAlertsCommand,
-      "unknown action '" + word + "'" + (nearest ? ": did you mean " + *nearest + "?" : ""));
-}
-
 int run_alerts_command(const Session& session) {
   const AlertOperands words = session.arguments.positionals;
   const std::string name = words.empty() ? "list" : words.front();
   const auto* const action = std::ranges::find(kAlertActions, name, &AlertAction::name);
-  if (action == kAlertActions.end()) return unknown_alert_action(session, name);
+  if (action == kAlertActions.end())
+    return unknown_action(
+        session, kAlertsCommand, "unknown action", name,
+        std::views::transform(kAlertActions, &AlertAction::name) | std::ranges::to<std::vector>());
   const AlertOperands operands = words.subspan(words.empty() ? 0 : 1);
   const std::optional<std::string> flag = misplaced_alert_flag(*action, session.arguments);
   if (!flag && operands.size() >= action->operands_min && operands.size() <= action->operands_max)
     return action->run(session, operands);
-  session.console.error(flag ? *flag + " does not apply to alerts " + name
-                             : "wrong number of arguments for alerts " + name,
-                        "usage: lynxdb alerts " + name + " " + std::string(action->operands));
-  return kExitUsage;
+  return usage_error(session,
+                     flag ? *flag + " does not apply to alerts " + name
+                          : "wrong number of arguments for alerts " + name,
+                     "usage: lynxdb alerts " + name + " " + std::string(action->operands));
 }
 
 }  // namespace
 
 const Command kAlertsCommand = {
     .name = "alerts",
-    .alias = "",
     .arguments = "[list|history|silence|silences|unsilence|receivers|test-receiver|test] [...]",
     .summary = "show, silence and test alert rules",
     .declare_flags = declare_alerts_flags,
-    .run = run_alerts_command,
-    .reads_settings = true};
+    .run = run_alerts_command};
 
 }  // namespace lynxdb::cli

@@ -26,12 +26,11 @@ void declare_apply_flags(FlagSet& flags, Arguments& arguments) {
 }
 
 std::string apply_request_body(const DefinitionFiles& loaded) {
-  std::string body;
-  event::JsonWriter out(body);
-  out.begin_object().name("files").begin_object();
+  event::JsonObject out;
+  out.name("files").begin_object();
   for (const catalog::SourceFile& file : loaded.files) out.member(file.path, file.text);
-  out.end_object().end_object();
-  return body;
+  out.end_object();
+  return out.finish();
 }
 
 int run_apply_command(const Session& session) {
@@ -55,11 +54,9 @@ int run_apply_command(const Session& session) {
 }  // namespace
 
 const Command kApplyCommand = {.name = "apply",
-                               .alias = "",
                                .arguments = "DIR|FILE...",
                                .summary = "create or update definitions from files",
                                .declare_flags = declare_apply_flags,
-                               .run = run_apply_command,
-                               .reads_settings = true};
+                               .run = run_apply_command};
 
 }  // namespace lynxdb::cli

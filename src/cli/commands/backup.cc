@@ -29,9 +29,8 @@ struct BackupFlags {
 };
 
 std::string backup_row(const backup::BackupInfo& info, const backup::Progress* copied = nullptr) {
-  std::string row;
-  event::JsonWriter out(row);
-  out.begin_object().member("id", info.id);
+  event::JsonObject out;
+  out.member("id", info.id);
   if (info.problem.empty()) {
     out.member("created", event::ValueView::timestamp(info.created_ns));
     out.member("events", info.events).member("segments", info.segments);
@@ -41,8 +40,7 @@ std::string backup_row(const backup::BackupInfo& info, const backup::Progress* c
   } else {
     out.member("problem", info.problem);
   }
-  out.end_object();
-  return row;
+  return out.finish();
 }
 
 // Has the server check objects that cannot be copied, so that it records and reports the damage.
@@ -203,12 +201,10 @@ Result<int> list_backups(const Session& session, const std::string& path) {
 }
 
 std::string backup_fault_row(const backup::BackupFault& found) {
-  std::string row;
-  event::JsonWriter out(row);
-  out.begin_object().member("id", found.backup_id);
+  event::JsonObject out;
+  out.member("id", found.backup_id);
   server::write_segment_fault(out, {found.segment, found.fault});
-  out.end_object();
-  return row;
+  return out.finish();
 }
 
 Result<int> verify_backups(const Session& session, const std::string& path) {
@@ -292,11 +288,9 @@ void declare_backup_flags(FlagSet& flags, Arguments& arguments) {
 }  // namespace
 
 const Command kBackupCommand = {.name = "backup",
-                                .alias = "",
                                 .arguments = "create|list|verify|delete LOCATION",
                                 .summary = "back up a server or cluster to S3 or a directory",
                                 .declare_flags = declare_backup_flags,
-                                .run = run_backup,
-                                .reads_settings = true};
+                                .run = run_backup};
 
 }  // namespace lynxdb::cli

@@ -12,11 +12,12 @@
 #include "cli/command.h"
 #include "cli/exit_code.h"
 #include "cli/query/query_setup.h"
+#include "cli/remote/server_call.h"
+#include "data/event/json_writer.h"
 #include "query/engine/engine.h"
 #include "query/files/line_source.h"
 #include "query/output/byte_sink.h"
 #include "query/output/output_buffer.h"
-#include "query/output/writer.h"
 #include "query/spl2/parser.h"
 
 namespace lynxdb::cli {
@@ -115,69 +116,43 @@ Result<Measured> measure(std::string_view text, const std::string& path,
   return measured;
 }
 
-Result<event::EventBatch> measure_all(std::uint64_t events, const query::QueryOptions& options) {
+Result<std::vector<std::string>> measure_all(std::uint64_t events,
+                                             const query::QueryOptions& options) {
   const std::unique_ptr<TemporaryFile> file = TRY(TemporaryFile::create(options.spill_directory));
   const std::unique_ptr<output::ByteSink> sink =
       output::descriptor_sink(file->descriptor(), file->path());
   TRY(write_events(events, *sink));
-  std::array<event::ColumnBuilder, 5> columns;
+  std::vector<std::string> rows;
   for (const StandardQuery& query : kQueries) {
     const Measured measured = TRY(measure(query.text, file->path(), options));
     const double seconds = std::chrono::duration<double>(measured.time).count();
-    columns[0].append_string(query.name);
-    columns[1].append_string(query.text);
-    columns[2].append_int(static_cast<std::int64_t>(measured.rows));
-    columns[3].append_float(std::chrono::duration<double, std::milli>(measured.time).count());
-    columns[4].append_int(static_cast<std::int64_t>(static_cast<double>(events) / seconds));
+    event::JsonObject out;
+    out.member("name", query.name).member("query", query.text).member("results", measured.rows);
+    out.member("time_ms", std::chrono::duration<double, std::milli>(measured.time).count());
+    out.member("events_per_second",
+               static_cast<std::int64_t>(static_cast<double>(events) / seconds));
+    rows.push_back(out.finish());
   }
-  event::EventBatch batch(kQueries.size());
-  batch.set_ordered(true);
-  constexpr std::array<std::string_view, 5> kNames = {"name", "query", "results", "time_ms",
-                                                      "events_per_second"};
-  for (std::size_t i = 0; i < kNames.size(); ++i) batch.set(kNames[i], columns[i].finish(), true);
-  return batch;
-}
-
-Result<> print(const Session& session, const event::EventBatch& batch,
-               const query::QueryOptions& options) {
-  output::WriterOptions writer_options;
-  // A table everywhere unless asked otherwise: this is for people.
-  writer_options.format =
-      TRY(output::output_format_named(session.arguments.format.value_or("table")));
-  writer_options.terminal = session.streams.output_is_terminal;
-  writer_options.width = session.streams.output_width;
-  writer_options.aggregate_result = true;
-  const std::unique_ptr<output::ByteSink> sink =
-      output::descriptor_sink(STDOUT_FILENO, "standard output");
-  output::OutputBuffer out(*sink);
-  query::SpillSpace spill(options.spill_directory, options.spill_bytes_max);
-  const std::unique_ptr<output::Writer> writer = output::make_writer(writer_options, out, spill);
-  TRY(writer->write(batch));
-  TRY(writer->finish());
-  const Result<> flushed = out.flush();
-  return sink->reader_gone() ? Result<>{} : flushed;
+  return rows;
 }
 
 int run_bench_command(const Session& session) {
-  if (!session.arguments.positionals.empty())
-    return wrong_arguments(session, kBenchCommand, "bench takes no arguments");
-  const Result<std::uint64_t> events =
-      number_flag(session.arguments.own<BenchFlags>().events, "--events", 100'000, 1, 100'000'000);
-  const Result<query::QueryOptions> options = query_options(session);
-  if (!events.has_value() || !options.has_value())
-    return usage_error(session, events.has_value() ? options.error() : events.error());
-  session.console.note(fmt::format("{} events, {} threads", *events, options->threads));
-  const Result<event::EventBatch> batch = measure_all(*events, *options);
-  const Result<> printed =
-      batch.has_value() ? print(session, *batch, *options) : Result<>(batch.error());
-  if (printed.has_value()) return kExitOk;
-  return command_error(session, printed.error());
+  const std::uint64_t events =
+      TRY(or_usage_error(session, number_flag(session.arguments.own<BenchFlags>().events,
+                                              "--events", 100'000, 1, 100'000'000)));
+  const query::QueryOptions options = TRY(or_usage_error(session, query_options(session)));
+  session.console.note(fmt::format("{} events, {} threads", events, options.threads));
+  // A table everywhere unless asked otherwise: this is for people.
+  Session shown = session;
+  shown.arguments.format = session.arguments.format.value_or("table");
+  return print_rows(shown, TRY(or_command_error(session, measure_all(events, options))));
 }
 
 }  // namespace
 
-const Command kBenchCommand = {
-    "bench",           "",  "", "benchmark five standard queries", declare_bench_flags,
-    run_bench_command, true};
+const Command kBenchCommand = {.name = "bench",
+                               .summary = "benchmark five standard queries",
+                               .declare_flags = declare_bench_flags,
+                               .run = run_bench_command};
 
 }  // namespace lynxdb::cli

@@ -10,9 +10,9 @@ int run_cache(const Session& session) {
   const std::string action = words.empty() ? "stats" : words.front();
   if (words.size() > 1 || (action != "stats" && action != "clear"))
     return wrong_arguments(session, kCacheCommand, "expected stats or clear");
-  const CallOutcome answer = action == "stats" ? get_from_server(session, "/api/v1/cache/stats")
-                                               : ask_server(session, "DELETE", "/api/v1/cache");
-  return answer.data ? print_object(session, *answer.data) : answer.exit_code;
+  const ServerReply reply = TRY(action == "stats" ? get_from_server(session, "/api/v1/cache/stats")
+                                                  : ask_server(session, "DELETE", "/api/v1/cache"));
+  return print_object(session, reply.data);
 }
 
 void declare_cache_flags(FlagSet& flags, Arguments& arguments) {
@@ -22,11 +22,9 @@ void declare_cache_flags(FlagSet& flags, Arguments& arguments) {
 }  // namespace
 
 const Command kCacheCommand = {.name = "cache",
-                               .alias = "",
                                .arguments = "[stats | clear]",
                                .summary = "show or empty a node's result cache",
                                .declare_flags = declare_cache_flags,
-                               .run = run_cache,
-                               .reads_settings = true};
+                               .run = run_cache};
 
 }  // namespace lynxdb::cli

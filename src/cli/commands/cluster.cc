@@ -2,19 +2,16 @@
 // change about it.
 #include <algorithm>
 #include <array>
+#include <ranges>
 
-#include "cli/cluster/cluster_flags.h"
-#include "cli/cluster/cluster_rebuild.h"
-#include "cli/cluster/cluster_recover.h"
-#include "cli/cluster/cluster_salvage.h"
-#include "cli/cluster/drain_wait.h"
+#include "cli/cluster/cluster_actions.h"
 #include "cli/command.h"
 #include "cli/exit_code.h"
 #include "cli/remote/server_call.h"
 #include "cli/status/overview.h"
+#include "data/event/json_writer.h"
 #include "data/event/value.h"
 #include "platform/base/percent_encoding.h"
-#include "platform/base/suggest.h"
 #include "platform/base/units.h"
 
 namespace lynxdb::cli {
@@ -52,17 +49,15 @@ void declare_cluster_flags(FlagSet& flags, Arguments& arguments) {
 }
 
 int show_status(const Session& session, const std::string& /*operand*/) {
-  const CallOutcome outcome = get_from_server(session, "/api/v1/cluster/status");
-  if (!outcome.data) return outcome.exit_code;
-  const int printed = print_object(session, *outcome.data);
+  const ServerReply outcome = TRY(get_from_server(session, "/api/v1/cluster/status"));
+  const int printed = print_object(session, outcome.data);
   if (printed != kExitOk) return printed;
-  return json_member(*outcome.data, "status") == "\"unavailable\"" ? kExitFailure : kExitOk;
+  return json_member(outcome.data, "status") == "\"unavailable\"" ? kExitFailure : kExitOk;
 }
 
 int show_nodes(const Session& session, const std::string& /*operand*/) {
-  const CallOutcome outcome = get_from_server(session, "/api/v1/cluster/status");
-  if (!outcome.data) return outcome.exit_code;
-  return print_nodes(session, *outcome.data);
+  const ServerReply outcome = TRY(get_from_server(session, "/api/v1/cluster/status"));
+  return print_nodes(session, outcome.data);
 }
 
 bool lacks_copies(const std::string& partition) {
@@ -71,9 +66,8 @@ bool lacks_copies(const std::string& partition) {
 }
 
 int show_partitions(const Session& session, const std::string& /*operand*/) {
-  const CallOutcome outcome = get_from_server(session, "/api/v1/cluster/partitions");
-  if (!outcome.data) return outcome.exit_code;
-  std::vector<std::string> rows = json_elements(*outcome.data);
+  const ServerReply outcome = TRY(get_from_server(session, "/api/v1/cluster/partitions"));
+  std::vector<std::string> rows = json_elements(outcome.data);
   if (session.arguments.own<ClusterFlags>().under_replicated)
     std::erase_if(rows, [](const std::string& row) { return !lacks_copies(row); });
   return print_rows(session, rows);
@@ -85,10 +79,9 @@ int change(const Session& session, std::string_view method, std::string path,
            std::string_view body = "") {
   if (session.arguments.dry_run)
     path += path.find('?') == std::string::npos ? "?dry_run=true" : "&dry_run=true";
-  const CallOutcome outcome = ask_server(session, method, path, body);
-  if (!outcome.data) return outcome.exit_code;
-  session.console.note(json_string_member(*outcome.data, "note"));
-  const auto moves = json_items(*outcome.data, "moves");
+  const ServerReply outcome = TRY(ask_server(session, method, path, body));
+  session.console.note(json_string_member(outcome.data, "note"));
+  const auto moves = json_items(outcome.data, "moves");
   return moves.empty() ? kExitOk : print_rows(session, moves);
 }
 
@@ -97,11 +90,10 @@ int rebalance(const Session& session, const std::string& /*operand*/) {
 }
 
 int show_replication(const Session& session) {
-  const CallOutcome outcome = get_from_server(session, "/api/v1/cluster/status");
-  if (!outcome.data) return outcome.exit_code;
+  const ServerReply outcome = TRY(get_from_server(session, "/api/v1/cluster/status"));
   std::string members;
   for (const std::string name : {"replication_factor", "min_isr", "pending_min_isr"})
-    if (const auto value = json_member(*outcome.data, name))
+    if (const auto value = json_member(outcome.data, name))
       members += (members.empty() ? "\"" : ",\"") + name + "\":" + *value;
   return print_object(session, "{" + members + "}");
 }
@@ -124,22 +116,20 @@ int flush_cluster(const Session& session, const std::string& /*operand*/) {
   Session waiting = session;
   if (const auto ns = base::parse_duration_ns(timeout))
     waiting.arguments.timeout = std::to_string(*ns / 1'000'000'000 + 30) + "s";
-  const CallOutcome outcome =
-      ask_server(waiting, "POST", "/api/v1/cluster/flush?timeout=" + base::percent_encode(timeout));
-  if (!outcome.data) return outcome.exit_code;
+  const ServerReply outcome = TRY(ask_server(
+      waiting, "POST", "/api/v1/cluster/flush?timeout=" + base::percent_encode(timeout)));
   session.console.note("all acknowledged events are in the object store");
-  return session.arguments.format ? print_object(session, *outcome.data) : kExitOk;
+  return session.arguments.format ? print_object(session, outcome.data) : kExitOk;
 }
 
 int share_store(const Session& session, const std::string& /*operand*/) {
-  const CallOutcome outcome = ask_server(session, "POST", "/api/v1/cluster/share-store");
-  if (!outcome.data) return outcome.exit_code;
+  const ServerReply outcome = TRY(ask_server(session, "POST", "/api/v1/cluster/share-store"));
   session.console.note(
-      json_member(*outcome.data, "changed") == "true"
+      json_member(outcome.data, "changed") == "true"
           ? "the other data in the object store is no longer reported; nothing "
             "was deleted"
           : "nothing to do: this cluster reports no other data in its object store");
-  return session.arguments.format ? print_object(session, *outcome.data) : kExitOk;
+  return session.arguments.format ? print_object(session, outcome.data) : kExitOk;
 }
 
 std::string node_path(const std::string& node) {
@@ -149,9 +139,8 @@ std::string node_path(const std::string& node) {
 int drain(const Session& session, const std::string& node) {
   const auto& own = session.arguments.own<ClusterFlags>();
   if (own.ignore_missing) {
-    const CallOutcome outcome = get_from_server(session, "/api/v1/cluster/status");
-    if (!outcome.data) return outcome.exit_code;
-    if (!replicas_on_node(*outcome.data, node)) {
+    const ServerReply outcome = TRY(get_from_server(session, "/api/v1/cluster/status"));
+    if (!replicas_on_node(outcome.data, node)) {
       session.console.note("node '" + node + "' is not a member of the cluster");
       return kExitOk;
     }
@@ -163,9 +152,8 @@ int drain(const Session& session, const std::string& node) {
 
 // The node that is asked drains.
 int leave(const Session& session, const std::string& /*operand*/) {
-  const CallOutcome outcome = get_from_server(session, "/api/v1/cluster/status");
-  if (!outcome.data) return outcome.exit_code;
-  return drain(session, json_string_member(*outcome.data, "node_id"));
+  const ServerReply outcome = TRY(get_from_server(session, "/api/v1/cluster/status"));
+  return drain(session, json_string_member(outcome.data, "node_id"));
 }
 
 int remove(const Session& session, const std::string& node) {
@@ -180,14 +168,12 @@ int recover(const Session& session, const std::string& partition) {
     return wrong_arguments(session, kClusterCommand,
                            "recover-partition needs --accept-loss: events that were acknowledged "
                            "may be lost; start the partition's nodes if you can");
-  std::string body = R"({"accept_loss":true)";
-  if (own.node) {
-    body += R"(,"node":)";
-    event::append_json_string(*own.node, body);
-  }
+  event::JsonObject body;
+  body.member("accept_loss", true);
+  if (own.node) body.member("node", *own.node);
   return change(session, "POST",
                 "/api/v1/cluster/partitions/" + base::percent_encode(partition) + "/recover",
-                body + "}");
+                body.finish());
 }
 
 int join(const Session& session, const std::string& /*operand*/) {
@@ -255,17 +241,11 @@ std::string_view misplaced_flag(const Arguments& arguments, std::string_view act
 int run_cluster_command(const Session& session) {
   const std::vector<std::string>& words = session.arguments.positionals;
   const std::string name = words.empty() ? "status" : words.front();
-  const auto* action = std::find_if(kActions.begin(), kActions.end(),
-                                    [&](const Action& each) { return each.name == name; });
-  if (action == kActions.end()) {
-    std::array<std::string_view, kActions.size()> names;
-    std::transform(kActions.begin(), kActions.end(), names.begin(),
-                   [](const Action& each) { return each.name; });
-    const auto nearest = base::suggest(name, names);
-    return wrong_arguments(session, kClusterCommand,
-                           "cluster has no action '" + name + "'" +
-                               (nearest ? ": did you mean " + *nearest + "?" : ""));
-  }
+  const auto* action = std::ranges::find(kActions, name, &Action::name);
+  if (action == kActions.end())
+    return unknown_action(
+        session, kClusterCommand, "cluster has no action", name,
+        std::views::transform(kActions, &Action::name) | std::ranges::to<std::vector>());
   const std::size_t wanted = action->operand.empty() ? 1 : 2;
   if (words.size() < wanted && !action->operand.empty() && !action->is_optional)
     return wrong_arguments(session, kClusterCommand,
@@ -284,14 +264,13 @@ int run_cluster_command(const Session& session) {
 }  // namespace
 
 const Command kClusterCommand = {
-    "cluster",
-    "",
-    "[status|nodes|partitions|rebalance|drain NODE|leave|remove NODE|recover-partition P|\n"
-    "                       salvage [restore|discard]|replication|flush|share-store|\n"
-    "                       recover|rebuild [CLUSTER]|reclaim CLUSTER|claim TOKEN]",
-    "inspect and manage nodes, partitions and replicas",
-    declare_cluster_flags,
-    run_cluster_command,
-    true};
+    .name = "cluster",
+    .arguments =
+        "[status|nodes|partitions|rebalance|drain NODE|leave|remove NODE|recover-partition P|\n"
+        "                       salvage [restore|discard]|replication|flush|share-store|\n"
+        "                       recover|rebuild [CLUSTER]|reclaim CLUSTER|claim TOKEN]",
+    .summary = "inspect and manage nodes, partitions and replicas",
+    .declare_flags = declare_cluster_flags,
+    .run = run_cluster_command};
 
 }  // namespace lynxdb::cli

@@ -1,8 +1,12 @@
 // lynxdb completion: scripts for bash, zsh and fish, made from the declared commands and flags.
+#include <fmt/ranges.h>
+
+#include <ranges>
 #include <string>
 
 #include "cli/command.h"
 #include "cli/exit_code.h"
+#include "cli/remote/server_call.h"
 #include "platform/base/text.h"
 #include "platform/config/setting_keys.h"
 #include "query/output/writer.h"
@@ -10,27 +14,16 @@
 namespace lynxdb::cli {
 namespace {
 
-void declare_completion_flags(FlagSet& /*flags*/, Arguments& /*arguments*/) {}
+std::string spaced_words(auto&& words) { return fmt::format("{}", fmt::join(words, " ")); }
 
-std::string formats() {
-  std::string text;
-  for (const std::string_view format : output::output_format_names())
-    text += (text.empty() ? "" : " ") + std::string(format);
-  return text;
-}
+std::string formats() { return spaced_words(output::output_format_names()); }
 
 std::string command_names() {
-  std::string text;
-  for (const Command* command : commands())
-    text += (text.empty() ? "" : " ") + std::string(command->name);
-  return text;
+  return spaced_words(std::views::transform(commands(), &Command::name));
 }
 
 std::string setting_names() {
-  std::string text;
-  for (const config::SettingKey& key : config::setting_keys())
-    text += (text.empty() ? "" : " ") + std::string(key.name);
-  return text;
+  return spaced_words(std::views::transform(config::setting_keys(), &config::SettingKey::name));
 }
 
 bool takes_files(const Command& command) {
@@ -48,10 +41,8 @@ FlagSet all_flags(const Command& command, Arguments& arguments) {
 std::string flag_words(const Command& command) {
   Arguments arguments;
   const FlagSet flags = all_flags(command, arguments);
-  std::string text;
-  for (const FlagSet::Flag& flag : flags.flags())
-    text += (text.empty() ? "" : " ") + flag.names.front();
-  return text;
+  return spaced_words(
+      std::views::transform(flags.flags(), [](const auto& flag) { return flag.names.front(); }));
 }
 
 std::string words_after(const Command& command) {
@@ -209,30 +200,21 @@ int run_completion_command(const Session& session) {
   if (words.size() != 1)
     return wrong_arguments(session, kCompletionCommand, "completion takes the name of one shell");
   const std::string& shell = words.front();
-  std::string script;
-  if (shell == "bash") {
-    script = bash_script();
-  } else if (shell == "zsh") {
-    script = zsh_script();
-  } else if (shell == "fish") {
-    script = fish_script();
-  } else {
-    const bool later = shell == "powershell";
-    return wrong_arguments(session, kCompletionCommand,
-                           later ? "completion for powershell is not part of this build"
-                                 : "no completion for '" + shell + "'");
-  }
-  return print_data(session.console, script) ? kExitOk : kExitFailure;
+  if (shell == "bash") return print_text(session, bash_script());
+  if (shell == "zsh") return print_text(session, zsh_script());
+  if (shell == "fish") return print_text(session, fish_script());
+  return wrong_arguments(session, kCompletionCommand,
+                         shell == "powershell"
+                             ? "completion for powershell is not part of this build"
+                             : "no completion for '" + shell + "'");
 }
 
 }  // namespace
 
-const Command kCompletionCommand = {"completion",
-                                    "",
-                                    "bash|zsh|fish",
-                                    "print a shell completion script",
-                                    declare_completion_flags,
-                                    run_completion_command,
-                                    false};
+const Command kCompletionCommand = {.name = "completion",
+                                    .arguments = "bash|zsh|fish",
+                                    .summary = "print a shell completion script",
+                                    .run = run_completion_command,
+                                    .reads_settings = false};
 
 }  // namespace lynxdb::cli

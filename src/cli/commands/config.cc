@@ -2,8 +2,6 @@
 #include <fmt/format.h>
 #include <csignal>
 
-#include <algorithm>
-#include <array>
 #include <cerrno>
 #include <cstdlib>
 #include <cstring>
@@ -19,6 +17,7 @@
 #include "cli/query/query_setup.h"
 #include "cli/remote/server_call.h"
 #include "cli/user_files.h"
+#include "data/event/json_writer.h"
 #include "data/event/value.h"
 #include "platform/base/numbers.h"
 #include "platform/base/suggest.h"
@@ -52,13 +51,9 @@ Result<config::Settings> with_overrides(const Session& session) {
 }
 
 std::string row(const std::string& key, const std::string& value, const std::string& origin) {
-  std::string json = "{\"key\":";
-  event::append_json_string(key, json);
-  json += ",\"value\":";
-  event::append_json_string(config::shown_value(key, value), json);
-  json += ",\"origin\":";
-  event::append_json_string(origin, json);
-  return json + "}";
+  event::JsonObject out;
+  out.member("key", key).member("value", config::shown_value(key, value)).member("origin", origin);
+  return out.finish();
 }
 
 int show_all(const Session& session, const config::Settings& settings) {
@@ -81,17 +76,15 @@ int show_one(const Session& session, const config::Settings& settings, const std
   if (key == "retention" && settings.find(key) == nullptr)
     session.console.note("unset, so a store keeps its earlier value; `lynxdb status` shows it");
   if (config::find_setting_key(key) != nullptr || settings.find(key) != nullptr)
-    return print_data(session.console,
-                      config::shown_value(
-                          key, config::value_in_use(key, settings, config::this_machine())) +
-                          "\n")
-               ? kExitOk
-               : kExitFailure;
+    return print_text(
+        session,
+        config::shown_value(key, config::value_in_use(key, settings, config::this_machine())) +
+            "\n");
   std::vector<std::string_view> known;
   for (const config::SettingKey& one : config::setting_keys()) known.push_back(one.name);
   const auto nearest = base::suggest(key, known);
-  return usage_error(session, {ErrorCode::kInvalidArgument, "no key '" + key + "'",
-                               nearest ? "did you mean " + *nearest + "?" : "see lynxdb config"});
+  return usage_error(session, "no key '" + key + "'",
+                     nearest ? "did you mean " + *nearest + "?" : "see lynxdb config");
 }
 
 std::string user_config_path() { return user_config_file("config.yaml"); }
@@ -127,7 +120,7 @@ int init(const Session& session) {
   file.close();
   if (!file)
     return command_error(session, "cannot write " + path.string() + ": " + std::strerror(errno));
-  return print_data(session.console, path.string() + "\n") ? kExitOk : kExitFailure;
+  return print_text(session, path.string() + "\n");
 }
 
 // Files of TLS and of alert receivers that a server could not read.
@@ -150,20 +143,19 @@ Result<> check_files(const config::ServerConfig& config) {
 }
 
 int validate(const Session& session, const config::Settings& settings) {
-  const auto config = config::make_server_config(settings, config::this_machine());
-  if (!config.has_value()) return usage_error(session, config.error());
-  if (const Result<> readable = check_files(*config); !readable.has_value())
-    return usage_error(session, readable.error());
+  const auto config =
+      TRY(or_usage_error(session, config::make_server_config(settings, config::this_machine())));
+  TRY(or_usage_error(session, check_files(config)));
   const std::string& path = settings.config_path();
   const std::string text = path.empty() ? "no configuration file, defaults: ok\n" : path + ": ok\n";
-  return print_data(session.console, text) ? kExitOk : kExitFailure;
+  return print_text(session, text);
 }
 
 int show_path(const Session& session, const config::Settings& settings) {
   if (settings.config_path().empty())
     return command_error(session, "there is no configuration file",
                          "lynxdb config init writes " + user_config_path());
-  return print_data(session.console, settings.config_path() + "\n") ? kExitOk : kExitFailure;
+  return print_text(session, settings.config_path() + "\n");
 }
 
 Result<pid_t> server_pid(const std::string& data_dir) {
@@ -186,13 +178,13 @@ Result<pid_t> server_pid(const std::string& data_dir) {
 }
 
 int reload(const Session& session, const config::Settings& settings) {
-  const auto config = config::make_server_config(settings, config::this_machine());
-  if (!config.has_value()) return usage_error(session, config.error());
+  const auto config =
+      TRY(or_usage_error(session, config::make_server_config(settings, config::this_machine())));
   const Result<pid_t> pid =
-      config->data_dir.empty()
+      config.data_dir.empty()
           ? Error{ErrorCode::kUnavailable, "a server without a data directory cannot be found",
                   "send it SIGHUP"}
-          : server_pid(config->data_dir);
+          : server_pid(config.data_dir);
   if (!pid.has_value()) {
     session.console.error(pid.error());
     return pid.error().code == ErrorCode::kUnavailable ? kExitUnreachable : kExitFailure;
@@ -205,35 +197,15 @@ int reload(const Session& session, const config::Settings& settings) {
   return kExitOk;
 }
 
-bool is_later(std::string_view action) {
-  constexpr std::array<std::string_view, 3> kLater = {"set", "edit", "reset"};
-  return std::ranges::find(kLater, action) != kLater.end();
-}
-
-int later_action(const Session& session, const std::string& action) {
-  return usage_error(
-      session, {ErrorCode::kInvalidArgument, "config " + action + " is not part of this build",
-                "the file is plain YAML: lynxdb config path shows its location"});
-}
-
-int unknown_action(const Session& session, const std::string& action) {
-  constexpr std::array<std::string_view, 8> kKnown = {
-      "init",   "validate",    "get",           "path",
-      "reload", "add-profile", "list-profiles", "remove-profile"};
-  const auto nearest = base::suggest(action, kKnown);
-  return wrong_arguments(session, kConfigCommand,
-                         "config has no action '" + action + "'" +
-                             (nearest ? ": did you mean " + *nearest + "?" : ""));
-}
-
 int run_config_command(const Session& session) {
-  const Result<config::Settings> settings = with_overrides(session);
-  if (!settings.has_value()) return usage_error(session, settings.error());
-  for (const std::string& warning : settings->warnings()) session.console.hint(warning);
+  const config::Settings settings = TRY(or_usage_error(session, with_overrides(session)));
+  for (const std::string& warning : settings.warnings()) session.console.hint(warning);
   const std::vector<std::string>& words = session.arguments.positionals;
-  if (words.empty()) return show_all(session, *settings);
+  if (words.empty()) return show_all(session, settings);
   const std::string& action = words.front();
-  if (is_later(action)) return later_action(session, action);
+  if (action == "set" || action == "edit" || action == "reset")
+    return usage_error(session, "config " + action + " is not part of this build",
+                       "the file is plain YAML: lynxdb config path shows its location");
   if (action == "add-profile" || action == "remove-profile") {
     if (words.size() != 2)
       return wrong_arguments(session, kConfigCommand, "config " + action + " takes one name");
@@ -243,25 +215,27 @@ int run_config_command(const Session& session) {
   if (words.size() != (action == "get" ? 2U : 1U))
     return wrong_arguments(session, kConfigCommand,
                            action == "get" ? "config get takes one key" : "too many arguments");
-  if (action == "get") return show_one(session, *settings, words[1]);
+  if (action == "get") return show_one(session, settings, words[1]);
   if (action == "list-profiles") return list_profiles(session);
   if (action == "init") return init(session);
-  if (action == "validate") return validate(session, *settings);
-  if (action == "path") return show_path(session, *settings);
-  if (action == "reload") return reload(session, *settings);
-  return unknown_action(session, action);
+  if (action == "validate") return validate(session, settings);
+  if (action == "path") return show_path(session, settings);
+  if (action == "reload") return reload(session, settings);
+  constexpr std::string_view kKnown[] = {"init",          "validate",      "get",
+                                         "path",          "reload",        "add-profile",
+                                         "list-profiles", "remove-profile"};
+  return unknown_action(session, kConfigCommand, "config has no action", action, kKnown);
 }
 
 }  // namespace
 
 const Command kConfigCommand = {
-    "config",
-    "",
-    "[init|validate|get KEY|path|reload|\n"
-    "                      add-profile NAME|list-profiles|remove-profile NAME]",
-    "show, validate or reload the effective configuration",
-    declare_config_flags,
-    run_config_command,
-    true};
+    .name = "config",
+    .arguments =
+        "[init|validate|get KEY|path|reload|\n"
+        "                      add-profile NAME|list-profiles|remove-profile NAME]",
+    .summary = "show, validate or reload the effective configuration",
+    .declare_flags = declare_config_flags,
+    .run = run_config_command};
 
 }  // namespace lynxdb::cli

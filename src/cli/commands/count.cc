@@ -6,13 +6,6 @@
 namespace lynxdb::cli {
 namespace {
 
-void declare_count_flags(FlagSet& flags, Arguments& arguments) {
-  declare_input_flags(flags, arguments);
-  flags.value("--source", "LABEL", arguments.source, "set _source on every event");
-  declare_run_flags(flags, arguments);
-  declare_index_flag(flags, arguments);
-}
-
 int run_count_command(const Session& session) {
   const std::vector<std::string>& words = session.arguments.positionals;
   if (words.size() > 1)
@@ -23,13 +16,11 @@ int run_count_command(const Session& session) {
 
 }  // namespace
 
-const Command kCountCommand = {"count",
-                               "",
-                               "[FILTER [FILE...]]",
-                               "count matching events",
-                               declare_count_flags,
-                               run_count_command,
-                               true,
-                               1};
+const Command kCountCommand = {.name = "count",
+                               .arguments = "[FILTER [FILE...]]",
+                               .summary = "count matching events",
+                               .declare_flags = declare_filter_flags,
+                               .run = run_count_command,
+                               .words_before_files = 1};
 
 }  // namespace lynxdb::cli

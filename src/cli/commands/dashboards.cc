@@ -17,17 +17,10 @@
 namespace lynxdb::cli {
 namespace {
 
-struct DashboardSource {
-  std::string text{};
-  int exit_code = kExitOk;  // Of a failure that was reported.
-};
-
 int list_dashboards(const Session& session) {
-  const CallOutcome list = get_from_server(session, "/api/v1/dashboards");
-  if (!list.data) return list.exit_code;
+  const ServerReply list = TRY(get_from_server(session, "/api/v1/dashboards"));
   std::vector<std::string> rows;
-  for (const std::string& item :
-       json_elements(json_member(*list.data, "dashboards").value_or(""))) {
+  for (const std::string& item : json_items(list.data, "dashboards")) {
     event::JsonWriter out(rows.emplace_back());
     out.begin_object().member("name", json_string_member(item, "name"));
     out.member("title", json_string_member(item, "title"));
@@ -38,9 +31,8 @@ int list_dashboards(const Session& session) {
       if (const auto value = json_member(item, name)) out.name(name).raw(*value);
     out.member("description", json_string_member(item, "description")).end_object();
   }
-  if (rows.empty())
-    session.console.hint("no dashboards yet; built-in ones appear once the server has events");
-  return print_rows(session, rows);
+  return print_list(session, rows,
+                    "no dashboards yet; built-in ones appear once the server has events");
 }
 
 bool is_dashboard_file(const std::string& word) {
@@ -48,21 +40,21 @@ bool is_dashboard_file(const std::string& word) {
          word.find('/') != std::string::npos;
 }
 
-DashboardSource dashboard_from_file(const Session& session, const std::string& path) {
+OrExit<std::string> dashboard_from_file(const Session& session, const std::string& path) {
   std::optional<DefinitionFiles> loaded = load_definitions(session.console, {&path, 1});
-  if (!loaded) return {.exit_code = kExitUsage};
+  if (!loaded) return std::unexpected(kExitUsage);
   std::erase_if(loaded->definitions,
                 [](const auto& each) { return each.kind->name != catalog::kDashboardKind.name; });
-  if (loaded->definitions.size() == 1) return {.text = loaded->definitions.front().text};
+  if (loaded->definitions.size() == 1) return loaded->definitions.front().text;
   session.console.error(path + (loaded->definitions.empty() ? " defines no dashboard"
                                                             : " defines several dashboards"),
                         "name a file with one `dashboard: NAME` document");
-  return {.exit_code = kExitUsage};
+  return std::unexpected(kExitUsage);
 }
 
 // `input`: null when the events are on a server.
-DashboardSource find_dashboard(const Session& session, const std::string& name,
-                               const PipeInput* input) {
+OrExit<std::string> find_dashboard(const Session& session, const std::string& name,
+                                   const PipeInput* input) {
   if (is_dashboard_file(name)) return dashboard_from_file(session, name);
   if (const auto* builtin = dashboards::find_builtin(name);
       builtin != nullptr && input != nullptr) {
@@ -70,15 +62,15 @@ DashboardSource find_dashboard(const Session& session, const std::string& name,
       return files_have_rows(session, *input, probe).value_or(false);
     });
     if (!text) session.console.hint("no event has the fields that this dashboard shows");
-    return {.text = text.value_or(builtin->default_text())};
+    return text.value_or(builtin->default_text());
   }
-  const CallOutcome found = get_from_server(
+  const OrExit<ServerReply> found = get_from_server(
       session, for_team(session, "/api/v1/dashboards/" + base::percent_encode(name)));
-  if (found.data) return {.text = json_string_member(*found.data, "text")};
+  if (found) return json_string_member(found->data, "text");
   if (input != nullptr)
     session.console.hint(
         "without a server, name a YAML file, or errors, access-logs, kubernetes or ingest-volume");
-  return {.exit_code = found.exit_code};
+  return std::unexpected(found.error());
 }
 
 // Every panel reads the input again.
@@ -90,15 +82,13 @@ Result<PipeInput> dashboard_input(const Session& session) {
 }
 
 std::string panel_json_line(const dashboards::Panel& panel, const std::string& result) {
-  std::string line;
-  event::JsonWriter out(line);
-  out.begin_object().member("title", panel.title);
+  event::JsonObject out;
+  out.member("title", panel.title);
   out.member("type", panel.type.empty() ? json_string_member(result, "panel_type") : panel.type);
   if (panel.is_text()) out.member("text", panel.text);
   for (const char* name : {"data", "error"})
     if (const auto member = json_member(result, name)) out.name(name).raw(*member);
-  out.end_object();
-  return line + "\n";
+  return out.finish() + "\n";
 }
 
 int print_dashboard(const Session& session, const dashboards::Dashboard& dashboard,
@@ -121,35 +111,27 @@ int show_dashboard(Session session) {
   Arguments& arguments = session.arguments;
   const std::string format = arguments.format.value_or("auto");
   if (format != "auto" && format != "table" && format != "json" && format != "ndjson")
-    return usage_error(session,
-                       {ErrorCode::kInvalidArgument, "a dashboard cannot be printed as " + format,
-                        "use --format json"});
+    return usage_error(session, "a dashboard cannot be printed as " + format, "use --format json");
   arguments.files.insert(arguments.files.end(), arguments.positionals.begin() + 2,
                          arguments.positionals.end());
   std::optional<PipeInput> input;
   if (choose_mode(session) != Mode::kServer) {
-    Result<PipeInput> resolved = dashboard_input(session);
-    if (!resolved) {
-      session.console.error(resolved.error());
-      return resolved.error().code == ErrorCode::kInvalidArgument ? kExitUsage : kExitFailure;
-    }
-    input = *std::move(resolved);
+    input = TRY(or_input_error(session, dashboard_input(session)));
     if (!files_have_rows(session, *input, "| head 1").value_or(true))
       session.console.hint("the input has no events; to show a server's events, pass --server");
-  } else if (const Result<> allowed = refuse_input_flags(session); !allowed) {
-    return usage_error(session, allowed.error());
+  } else {
+    TRY(or_usage_error(session, refuse_input_flags(session)));
   }
-  const DashboardSource source =
-      find_dashboard(session, arguments.positionals[1], input ? &*input : nullptr);
-  if (source.exit_code != kExitOk) return source.exit_code;
-  const Result<dashboards::Dashboard> dashboard = catalog::read_dashboard(source.text);
-  if (!dashboard) return usage_error(session, dashboard.error());
-  const Result<PanelParameters> parameters = panel_parameters(arguments, *dashboard);
-  if (!parameters) return usage_error(session, parameters.error());
-  const PanelResults results = input ? run_panels_on_files(session, *input, *dashboard, *parameters)
-                                     : run_panels_on_server(session, *dashboard, *parameters);
+  const std::string text =
+      TRY(find_dashboard(session, arguments.positionals[1], input ? &*input : nullptr));
+  const dashboards::Dashboard dashboard =
+      TRY(or_usage_error(session, catalog::read_dashboard(text)));
+  const PanelParameters parameters =
+      TRY(or_usage_error(session, panel_parameters(arguments, dashboard)));
+  const PanelResults results = input ? run_panels_on_files(session, *input, dashboard, parameters)
+                                     : run_panels_on_server(session, dashboard, parameters);
   if (results.exit_code != kExitOk) return results.exit_code;
-  return print_dashboard(session, *dashboard, results, format.ends_with("json"));
+  return print_dashboard(session, dashboard, results, format.ends_with("json"));
 }
 
 int run_dashboards(const Session& session) {
@@ -179,7 +161,6 @@ const Command kDashboardsCommand = {
     .arguments = "[list | show NAME|FILE.yaml [LOG...]]",
     .summary = "list dashboards, or print one from a server or from log files",
     .declare_flags = declare_dashboards_flags,
-    .run = run_dashboards,
-    .reads_settings = true};
+    .run = run_dashboards};
 
 }  // namespace lynxdb::cli

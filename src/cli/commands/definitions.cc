@@ -41,17 +41,12 @@ std::string count_definitions(std::size_t count) {
   return fmt::format("{} definition{}", count, count == 1 ? "" : "s");
 }
 
-std::vector<std::string> listed_definitions(const std::string& data) {
-  return json_items(data, "definitions");
-}
-
 int list_definitions(const Session& session, std::span<const std::string> kinds) {
   const std::string kind = kinds.empty() ? "" : "/" + base::percent_encode(kinds.front());
-  const CallOutcome outcome =
-      get_from_server(session, for_team(session, "/api/v1/definitions" + kind + "?all=true"));
-  if (!outcome.data) return outcome.exit_code;
+  const ServerReply outcome =
+      TRY(get_from_server(session, for_team(session, "/api/v1/definitions" + kind + "?all=true")));
   std::vector<std::string> rows;
-  for (const std::string& definition : listed_definitions(*outcome.data)) {
+  for (const std::string& definition : json_items(outcome.data, "definitions")) {
     event::JsonWriter out(rows.emplace_back());
     out.begin_object();
     for (const char* name : {"kind", "name", "revision", "from_apply", "audience", "team", "author",
@@ -116,10 +111,10 @@ std::set<std::string> unnamed_teams(const std::vector<std::string>& definitions)
 
 // An export holds only the caller's own definitions, so that applying it changes no owner.
 void warn_of_other_teams(const Session& session, const std::vector<std::string>& exported) {
-  const CallOutcome visible =
+  const OrExit<ServerReply> visible =
       get_from_server(session, for_team(session, "/api/v1/definitions?all=true"));
-  if (!visible.data) return;
-  const std::vector<std::string> all = listed_definitions(*visible.data);
+  if (!visible) return;
+  const std::vector<std::string> all = json_items(visible->data, "definitions");
   if (!std::ranges::includes(unnamed_teams(exported), unnamed_teams(all)))
     session.console.print(
         "warning: the definitions of restricted keys without a named team are not included; export "
@@ -134,12 +129,12 @@ void warn_of_other_teams(const Session& session, const std::vector<std::string>&
 }
 
 int export_definitions(const Session& session, const std::string& directory) {
-  const CallOutcome outcome = get_from_server(session, for_team(session, "/api/v1/definitions"));
-  if (!outcome.data) return outcome.exit_code;
-  const std::vector<std::string> definitions = listed_definitions(*outcome.data);
-  const Result<> written =
-      write_definitions(definitions, directory, session.arguments.own<DefinitionsFlags>().force);
-  if (!written) return command_error(session, written.error());
+  const ServerReply outcome =
+      TRY(get_from_server(session, for_team(session, "/api/v1/definitions")));
+  const std::vector<std::string> definitions = json_items(outcome.data, "definitions");
+  TRY(or_command_error(
+      session,
+      write_definitions(definitions, directory, session.arguments.own<DefinitionsFlags>().force)));
   session.console.note("exported " + count_definitions(definitions.size()) + " to " + directory);
   warn_of_other_teams(session, definitions);
   return kExitOk;
@@ -152,12 +147,10 @@ int check_definitions(const Session& session, std::span<const std::string> paths
   for (const catalog::Definition& definition : loaded->definitions)
     for (const std::string& warning : definition.warnings)
       session.console.note("warning: " + warning);
-  if (loaded->invalid_stanzas > 0) {
-    session.console.error("some stanzas are invalid",
-                          "correct them; `lynxdb apply` skips them and stores the other " +
-                              count_definitions(loaded->definitions.size()));
-    return kExitUsage;
-  }
+  if (loaded->invalid_stanzas > 0)
+    return usage_error(session, "some stanzas are invalid",
+                       "correct them; `lynxdb apply` skips them and stores the other " +
+                           count_definitions(loaded->definitions.size()));
   session.console.note("no errors in " + count_definitions(loaded->definitions.size()));
   return kExitOk;
 }
@@ -169,21 +162,18 @@ std::string definition_path(std::span<const std::string> operands, std::string_v
 }
 
 int list_definition_versions(const Session& session, std::span<const std::string> operands) {
-  const CallOutcome outcome =
-      get_from_server(session, for_team(session, definition_path(operands, "versions")));
-  if (!outcome.data) return outcome.exit_code;
-  const auto rows = json_items(*outcome.data, "versions");
-  if (rows.empty()) session.console.hint("no earlier version is kept");
-  return print_rows(session, rows);
+  const ServerReply outcome =
+      TRY(get_from_server(session, for_team(session, definition_path(operands, "versions"))));
+  const auto rows = json_items(outcome.data, "versions");
+  return print_list(session, rows, "no earlier version is kept");
 }
 
 int forget_definition_versions(const Session& session, std::span<const std::string> operands) {
-  const CallOutcome outcome =
-      ask_server(session, "DELETE", for_team(session, definition_path(operands, "versions")));
-  if (outcome.data)
-    session.console.note("earlier versions forgotten: " +
-                         json_member(*outcome.data, "forgotten").value_or("0"));
-  return outcome.exit_code;
+  const ServerReply outcome =
+      TRY(ask_server(session, "DELETE", for_team(session, definition_path(operands, "versions"))));
+  session.console.note("earlier versions forgotten: " +
+                       json_member(outcome.data, "forgotten").value_or("0"));
+  return kExitOk;
 }
 
 int change_definition(const Session& session, const std::string& action,
@@ -228,14 +218,12 @@ int run_definitions_command(const Session& session) {
 
 const Command kDefinitionsCommand = {
     .name = "definitions",
-    .alias = "",
     .arguments =
         "[list [KIND]|export DIR|check PATH...|delete|versions|undo|forget|share|unshare|adopt "
         "KIND "
         "NAME]",
     .summary = "list, export, check, delete, share or restore definitions",
     .declare_flags = declare_definitions_flags,
-    .run = run_definitions_command,
-    .reads_settings = true};
+    .run = run_definitions_command};
 
 }  // namespace lynxdb::cli

@@ -38,18 +38,17 @@ void declare_deletes_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--timeout", "DURATION", arguments.timeout, "request timeout (default 30s)");
 }
 
-CallOutcome post_delete(const Session& session, bool is_dry_run) {
+OrExit<ServerReply> post_delete(const Session& session, bool is_dry_run) {
   const Arguments& arguments = session.arguments;
   const std::string& filter = arguments.positionals.front();
-  std::string body;
-  event::JsonWriter out(body);
-  out.begin_object().member("index", *arguments.index).member("filter", filter);
+  event::JsonObject out;
+  out.member("index", *arguments.index).member("filter", filter);
   if (arguments.from) out.member("from", *arguments.from);
   if (arguments.to) out.member("to", *arguments.to);
   if (arguments.zone) out.member("tz", *arguments.zone);
   if (arguments.dialect) out.member("dialect", *arguments.dialect);
-  out.member("now", arguments.own<DeleteFlags>().now).member("dry_run", is_dry_run).end_object();
-  return ask_server(session, "POST", kDeletesRoute, body, filter);
+  out.member("now", arguments.own<DeleteFlags>().now).member("dry_run", is_dry_run);
+  return ask_server(session, "POST", kDeletesRoute, out.finish(), filter);
 }
 
 int run_delete(const Session& given) {
@@ -60,42 +59,36 @@ int run_delete(const Session& given) {
   Arguments& arguments = session.arguments;
   if (!arguments.timeout) arguments.timeout = "10m";  // The answer waits for the count.
   if (arguments.dry_run || !arguments.yes) {
-    const CallOutcome preview = post_delete(session, /*is_dry_run=*/true);
-    if (!preview.data) return preview.exit_code;
-    for (const status::Json& hint : status::Json(*preview.data)["hints"].items())
+    const ServerReply preview = TRY(post_delete(session, /*is_dry_run=*/true));
+    for (const status::Json& hint : status::Json(preview.data)["hints"].items())
       session.console.hint(status::printable(hint));
-    const std::string text = delete_preview_text(*preview.data);
-    if (arguments.dry_run && arguments.format) return print_object(session, *preview.data);
-    if (arguments.dry_run)
-      return print_data(session.console, "Dry run. " + text) ? kExitOk : kExitFailure;
+    const std::string text = delete_preview_text(preview.data);
+    if (arguments.dry_run && arguments.format) return print_object(session, preview.data);
+    if (arguments.dry_run) return print_text(session, "Dry run. " + text);
     session.console.prompt(text);
     if (!session.console.confirm(arguments.own<DeleteFlags>().now
                                      ? "Erase these events now, without undo?"
                                      : "Delete these events?"))
       return kExitFailure;
     // A relative range has moved while the question was open.
-    if (arguments.from) arguments.from = json_string_member(*preview.data, "from");
-    if (arguments.to) arguments.to = json_string_member(*preview.data, "to");
+    if (arguments.from) arguments.from = json_string_member(preview.data, "from");
+    if (arguments.to) arguments.to = json_string_member(preview.data, "to");
   }
-  return show_delete(session, post_delete(session, /*is_dry_run=*/false));
+  return show_delete(session, TRY(post_delete(session, /*is_dry_run=*/false)));
 }
 
 int list_deletes(const Session& session) {
-  const CallOutcome outcome = get_from_server(session, kDeletesRoute);
-  if (!outcome.data) return outcome.exit_code;
-  std::vector<std::string> rows = json_items(*outcome.data, "deletes");
+  const ServerReply outcome = TRY(get_from_server(session, kDeletesRoute));
+  std::vector<std::string> rows = json_items(outcome.data, "deletes");
   if (rows.empty()) session.console.hint("no events have been deleted");
   if (session.arguments.format) return print_rows(session, rows);
   for (std::string& row : rows) {
-    std::string brief;
-    event::JsonWriter out(brief);
-    out.begin_object();
+    event::JsonObject out;
     for (const char* name : {"id", "index", "status", "requested_at", "requested_by",
                              "matched_events", "uncounted", "erased_events", "waiting_for"})
       if (const auto value = json_member(row, name); value && *value != "[]")
         out.name(name).raw(*value);
-    out.end_object();
-    row = std::move(brief);
+    row = out.finish();
   }
   return print_rows(session, rows);
 }
@@ -111,33 +104,28 @@ int run_deletes(const Session& session) {
     return wrong_arguments(session, kDeletesCommand, "--undo and --now cannot be combined");
   const std::string path =
       std::string(kDeletesRoute) + "/" + base::percent_encode(arguments.positionals.front());
-  if (own.undo) return show_delete(session, ask_server(session, "POST", path + "/undo"));
-  if (!own.now) return show_delete(session, get_from_server(session, path));
+  if (own.undo) return show_delete(session, TRY(ask_server(session, "POST", path + "/undo")));
+  if (!own.now) return show_delete(session, TRY(get_from_server(session, path)));
   if (!arguments.yes) {
-    const CallOutcome entry = get_from_server(session, path);
-    if (!entry.data) return entry.exit_code;
-    session.console.prompt(delete_status_text(*entry.data));
+    const ServerReply entry = TRY(get_from_server(session, path));
+    session.console.prompt(delete_status_text(entry.data));
     if (!session.console.confirm("Erase these events now, without undo?")) return kExitFailure;
   }
-  return show_delete(session, ask_server(session, "POST", path + "/erase"));
+  return show_delete(session, TRY(ask_server(session, "POST", path + "/erase")));
 }
 
 }  // namespace
 
 const Command kDeleteCommand = {.name = "delete",
-                                .alias = "",
                                 .arguments = "FILTER --index NAME",
                                 .summary = "hide the events that match a filter, then erase them",
                                 .declare_flags = declare_delete_flags,
-                                .run = run_delete,
-                                .reads_settings = true};
+                                .run = run_delete};
 
 const Command kDeletesCommand = {.name = "deletes",
-                                 .alias = "",
                                  .arguments = "[ID]",
                                  .summary = "list, follow or undo deletes",
                                  .declare_flags = declare_deletes_flags,
-                                 .run = run_deletes,
-                                 .reads_settings = true};
+                                 .run = run_deletes};
 
 }  // namespace lynxdb::cli

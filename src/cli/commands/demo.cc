@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "cli/build_info.h"
 #include "cli/command.h"
 #include "cli/demo/demo_alerts.h"
 #include "cli/demo/history.h"
@@ -12,11 +13,13 @@
 #include "cli/demo/local_cluster.h"
 #include "cli/demo/question.h"
 #include "cli/demo/sender.h"
-#include "cli/demo/servers.h"
 #include "cli/exit_code.h"
 #include "cli/query/query_watch.h"
 #include "cli/remote/server_failure.h"
 #include "cli/remote/server_target.h"
+#include "node/instance.h"
+#include "platform/base/thread.h"
+#include "platform/config/server_config.h"
 #include "query/output/number_text.h"
 #include "server/ui/page.h"
 
@@ -104,9 +107,8 @@ class Demo {
   void say(std::string_view line) EXCLUDES(mutex_);
 
  private:
-  void cancel() EXCLUDES(mutex_);
-  bool is_cancelled() EXCLUDES(mutex_);
-  void pause(milliseconds time) EXCLUDES(mutex_);
+  bool is_cancelled() const { return cancelled_.wait_until(Clock::now()); }
+  void pause(milliseconds time) const { cancelled_.wait_until(Clock::now() + time); }
   bool every_node_is_ready();
   Result<> wait_for_server();
   Result<> wait_for_cluster();
@@ -122,9 +124,8 @@ class Demo {
   client::HttpClient asking_;
   DemoSender sender_;
   std::optional<std::uint64_t> events_before_;
+  base::Future<bool> cancelled_;
   base::Mutex mutex_;
-  base::CondVar changed_;
-  bool cancelled_ GUARDED_BY(mutex_) = false;
   LiveView* view_ GUARDED_BY(mutex_) = nullptr;
 };
 
@@ -134,26 +135,6 @@ void Demo::say(std::string_view line) {
     view_->say(line);
   } else {
     session_.console.note(line);
-  }
-}
-
-void Demo::cancel() {
-  sender_.stop();
-  asking_.cancel();
-  const base::MutexLock lock(mutex_);
-  cancelled_ = true;
-  changed_.notify_all();
-}
-
-bool Demo::is_cancelled() {
-  const base::MutexLock lock(mutex_);
-  return cancelled_;
-}
-
-void Demo::pause(milliseconds time) {
-  const auto until = Clock::now() + time;
-  const base::MutexLock lock(mutex_);
-  while (!cancelled_ && changed_.wait_until(mutex_, until)) {
   }
 }
 
@@ -186,15 +167,13 @@ bool Demo::every_node_is_ready() {
 Result<> Demo::wait_for_cluster() {
   constexpr std::chrono::seconds kFormMax{60};
   const auto deadline = Clock::now() + kFormMax;
-  client::Request request;
-  request.path = "/api/v1/cluster/status";
-  request.total_max = std::chrono::seconds(2);
+  client::Request request{.path = "/api/v1/cluster/status", .total_max = std::chrono::seconds(2)};
   while (!is_cancelled()) {
     if (const auto end = cluster_->first_end()) return Error{ErrorCode::kUnavailable, *end};
     const auto response = asking_.send(request);
     const auto picture = response.has_value() ? read_cluster_picture(response->body) : std::nullopt;
-    if (picture && picture->status == "healthy" && picture->nodes.size() == plan_.nodes &&
-        every_node_is_ready())
+    if (picture && (*picture)["status"].text() == "healthy" &&
+        (*picture)["nodes"].items().size() == plan_.nodes && every_node_is_ready())
       return {};
     if (Clock::now() > deadline)
       return Error{ErrorCode::kTimeout, "the cluster did not form within a minute",
@@ -258,9 +237,8 @@ Result<> Demo::send_events() {
 
 // What was acknowledged is there, once.
 int Demo::check_count(std::uint64_t before) {
-  const auto count = count_demo_events(asking_);
-  if (!count.has_value()) return report_failure(session_.console, count.error());
-  const std::uint64_t found = *count - before;
+  const auto count = TRY(or_failure(session_, count_demo_events(asking_)));
+  const std::uint64_t found = count - before;
   session_.console.note("found " + output::counted(found, "event") + " of " +
                         output::with_thousands_separators(sender_.acknowledged()) +
                         " acknowledged");
@@ -272,7 +250,11 @@ int Demo::run() {
   QueryWatch::Options options;
   options.grace = std::chrono::seconds(3);
   QueryWatch watch(options);
-  watch.attach([this] { cancel(); });
+  watch.attach([this] {
+    sender_.stop();
+    asking_.cancel();
+    cancelled_.set_value(true);
+  });
   Result<> sent = cluster_ != nullptr ? wait_for_cluster() : wait_for_server();
   if (sent.has_value() && !is_cancelled()) {
     const auto before = count_demo_events(asking_);
@@ -329,6 +311,18 @@ Result<int> run_with_cluster(const Session& session, const Plan& plan,
   return code;
 }
 
+// Within this process, on the configured address.
+Result<std::unique_ptr<node::Instance>> start_memory_server(const Session& session) {
+  config::Settings settings = session.settings;
+  TRY(settings.set_flag("data-dir", ""));
+  TRY(settings.set_flag("auth.enabled_for_new_store", "false"));
+  const auto config = TRY(config::make_server_config(settings, config::this_machine()));
+  const auto log = [console = session.console](node::Severity severity, std::string_view text) {
+    if (severity != node::Severity::kInfo) console.note(text);
+  };
+  return node::Instance::start(config, {.version = std::string(build_info().version)}, log);
+}
+
 Result<int> start(const Session& session) {
   Plan plan = TRY(plan_of(session.arguments));
   client::HttpClient::Options options = TRY(client_options(session));
@@ -340,10 +334,10 @@ Result<int> start(const Session& session) {
           "--nodes starts its own cluster and cannot be combined with --server or --profile"};
     return run_with_cluster(session, plan, std::move(options));
   }
-  std::unique_ptr<DemoServers> own;
+  std::unique_ptr<node::Instance> own;
   if (client::HttpClient probe(options); !is_named && !reach_server(probe)) {
     own = TRY(start_memory_server(session));
-    options.servers = own->urls();
+    options.servers = {own->http().urls().front()};
     plan.owns_servers = true;
     session.console.note("no server is running, so the demo started one at " +
                          options.servers.front() +
@@ -352,21 +346,13 @@ Result<int> start(const Session& session) {
   return Demo(session, std::move(options), plan, nullptr).run();
 }
 
-int run_demo_command(const Session& session) {
-  if (!session.arguments.positionals.empty())
-    return wrong_arguments(session, kDemoCommand, "demo takes no arguments");
-  const Result<int> code = start(session);
-  return code.has_value() ? *code : report_failure(session.console, code.error());
-}
+int run_demo_command(const Session& session) { return TRY(or_failure(session, start(session))); }
 
 }  // namespace
 
-const Command kDemoCommand = {"demo",
-                              "",
-                              "",
-                              "send generated logs to a server or a local demo cluster",
-                              declare_demo_flags,
-                              run_demo_command,
-                              true};
+const Command kDemoCommand = {.name = "demo",
+                              .summary = "send generated logs to a server or a local demo cluster",
+                              .declare_flags = declare_demo_flags,
+                              .run = run_demo_command};
 
 }  // namespace lynxdb::cli

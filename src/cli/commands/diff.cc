@@ -31,10 +31,7 @@ struct DiffFlags {
 void declare_diff_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--ago", "DURATION", arguments.declare<DiffFlags>().ago,
               "compare with the range this long ago (1d, 1w; default: the preceding range)");
-  declare_input_flags(flags, arguments);
-  flags.value("--source", "LABEL", arguments.source, "set _source on every event");
-  declare_run_flags(flags, arguments);
-  declare_index_flag(flags, arguments);
+  declare_filter_flags(flags, arguments);
 }
 
 struct Ranges {
@@ -137,15 +134,11 @@ int run_diff_command(const Session& given) {
     return wrong_arguments(given, kDiffCommand, "standard input cannot be read twice");
   const std::int64_t now_ns = base::real_clock().wall_ns();
   const Question question = question_of(session, words.front(), now_ns);
-  const Result<Ranges> ranges = ranges_of(session, question.range, now_ns);
-  if (!ranges.has_value()) return usage_error(session, ranges.error());
-  const auto [from_ns, to_ns, shift_ns] = *ranges;
+  const Ranges ranges = TRY(or_usage_error(session, ranges_of(session, question.range, now_ns)));
+  const auto [from_ns, to_ns, shift_ns] = ranges;
   ComparedRows rows{.before = "", .now = "", .shift_ns = shift_ns};
-  if (session.arguments.zone) {
-    const Result<event::TimeZone> zone = event::TimeZone::named(*session.arguments.zone);
-    if (!zone.has_value()) return usage_error(session, zone.error());
-    rows.zone = *zone;
-  }
+  if (session.arguments.zone)
+    rows.zone = TRY(or_usage_error(session, event::TimeZone::named(*session.arguments.zone)));
   if (const int code = ask(session, question.text, from_ns, to_ns, rows.now); code != kExitOk)
     return code;
   Session earlier = session;  // Its hints would be the same.
@@ -154,10 +147,9 @@ int run_diff_command(const Session& given) {
           ask(earlier, question.text, from_ns - shift_ns, to_ns - shift_ns, rows.before);
       code != kExitOk)
     return code;
-  const auto compared = compare_rows(rows, question.columns);
-  if (!compared.has_value()) return command_error(session, compared.error());
-  const int code = print_rows(session, *compared);
-  if (compared->empty()) session.console.hint("no events match in either range");
+  const auto compared = TRY(or_command_error(session, compare_rows(rows, question.columns)));
+  const int code = print_rows(session, compared);
+  if (compared.empty()) session.console.hint("no events match in either range");
   if (!session.arguments.no_stats)
     session.console.note(range_text(from_ns, to_ns) +
                          ", before: " + range_text(from_ns - shift_ns, to_ns - shift_ns));
@@ -166,13 +158,11 @@ int run_diff_command(const Session& given) {
 
 }  // namespace
 
-const Command kDiffCommand = {"diff",
-                              "",
-                              "QUERY [FILE...]",
-                              "compare a query's results between two time ranges",
-                              declare_diff_flags,
-                              run_diff_command,
-                              true,
-                              1};
+const Command kDiffCommand = {.name = "diff",
+                              .arguments = "QUERY [FILE...]",
+                              .summary = "compare a query's results between two time ranges",
+                              .declare_flags = declare_diff_flags,
+                              .run = run_diff_command,
+                              .words_before_files = 1};
 
 }  // namespace lynxdb::cli

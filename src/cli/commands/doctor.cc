@@ -29,6 +29,7 @@
 #include "cli/exit_code.h"
 #include "cli/remote/server_call.h"
 #include "cli/remote/server_target.h"
+#include "cli/status/readable.h"
 #include "node/lifecycle_watch.h"
 #include "node/setup_checks.h"
 #include "node/storage_options.h"
@@ -123,16 +124,15 @@ Check certificate_check(std::string name, const std::string& whose, double days_
 }
 
 // What the nodes of an encrypted cluster show each other.
-void check_node_certificates(const std::string& nodes, std::vector<Check>& checks) {
+void check_node_certificates(const base::Json& nodes, std::vector<Check>& checks) {
   std::optional<Check> check;
   double first = std::numeric_limits<double>::max();
-  for (const std::string& node : json_elements(nodes)) {
-    const auto days = json_member(node, "certificate_days_left");
-    const double left = days ? std::strtod(days->c_str(), nullptr) : first;
+  for (const base::Json& node : nodes.items()) {
+    const double left = node["certificate_days_left"].number(first);
     if (left >= first) continue;
     first = left;
-    check = certificate_check("node_certificates",
-                              "the certificate of " + json_string_member(node, "node_id"), left);
+    check = certificate_check("node_certificates", "the certificate of " + node["node_id"].text(),
+                              left);
   }
   if (check) checks.push_back(*std::move(check));
 }
@@ -160,13 +160,16 @@ void check_redundancy(const std::string& cluster, std::vector<Check>& checks) {
     checks.push_back({"links", Verdict::kOk, "no node reports a cut link or lost large messages"});
 }
 
+// Missing if the server does not give it to this key.
+base::Json doctor_data(client::HttpClient& client, const std::string& path) {
+  const auto answer = client.send({.path = path, .total_max = std::chrono::seconds(5)});
+  return answer && answer->ok() ? base::Json(answer->body)["data"] : base::Json();
+}
+
 void check_cluster(client::HttpClient& client, std::vector<Check>& checks,
                    doctor::ServerAnswers& answers) {
-  const auto answer =
-      client.send({.path = "/api/v1/cluster/status", .total_max = std::chrono::seconds(5)});
-  const auto data =
-      answer.has_value() && answer->ok() ? json_member(answer->body, "data") : std::nullopt;
-  const std::string status = data ? json_string_member(*data, "status") : "";
+  const base::Json data = doctor_data(client, "/api/v1/cluster/status");
+  const std::string status = data["status"].text();
   if (status.empty()) {
     checks.push_back({"cluster", Verdict::kSkipped, "the server does not report one"});
     return;
@@ -175,23 +178,19 @@ void check_cluster(client::HttpClient& client, std::vector<Check>& checks,
                           : status == "degraded" ? Verdict::kWarning
                                                  : Verdict::kFailed;
   checks.push_back({"cluster", verdict, status});
-  const auto kept =
-      client.send({.path = "/api/v1/cluster/salvage", .total_max = std::chrono::seconds(5)});
-  if (kept.has_value() && kept->ok())
-    answers.salvage = json_member(kept->body, "data").value_or("");
-  for (const std::string& problem : json_items(*data, "problems")) {
-    const std::string advice = json_string_member(problem, "advice");
-    const std::string cause = json_string_member(problem, "cause");
+  answers.salvage = doctor_data(client, "/api/v1/cluster/salvage").compact();
+  for (const base::Json& problem : data["problems"].items()) {
+    const std::string advice = problem["advice"].text();
+    const std::string cause = problem["cause"].text();
     checks.push_back(
         {cause,
          cause == "slow_disk" || cause == "broken_link" ? Verdict::kFailed : Verdict::kWarning,
-         json_string_member(problem, "message") + (advice.empty() ? "" : "; ") + advice});
+         problem["message"].text() + (advice.empty() ? "" : "; ") + advice});
   }
-  answers.cluster = *data;
-  check_redundancy(*data, checks);
-  if (const std::string tls = json_string_member(*data, "tls"); !tls.empty())
-    checks.push_back(check_cluster_tls(tls));
-  check_node_certificates(json_member(*data, "nodes").value_or("[]"), checks);
+  answers.cluster = data.compact();
+  check_redundancy(answers.cluster, checks);
+  if (!data["tls"].text().empty()) checks.push_back(check_cluster_tls(data["tls"].text()));
+  check_node_certificates(data["nodes"], checks);
 }
 
 Check check_keys(client::HttpClient& client, doctor::ServerAnswers& answers) {
@@ -200,13 +199,10 @@ Check check_keys(client::HttpClient& client, doctor::ServerAnswers& answers) {
     return {"keys", Verdict::kWarning,
             "the server needs a key for further checks: " +
                 client::read_server_error(*answer).message + "; run lynxdb login"};
-  const auto data = answer ? json_member(answer->body, "data") : std::nullopt;
-  const auto auth = data ? json_member(*data, "auth") : std::nullopt;
-  if (!auth) return {"keys", Verdict::kSkipped, "the server does not report them"};
-  answers.enforces_keys = json_string_member(*auth, "mode") == "enforce";
-  std::string warnings;
-  for (const std::string& warning : json_items(*auth, "warnings"))
-    warnings += (warnings.empty() ? "" : "; ") + base::Json(warning).text();
+  const base::Json auth = base::Json(answer ? answer->body : "")["data"]["auth"];
+  if (auth.is_missing()) return {"keys", Verdict::kSkipped, "the server does not report them"};
+  answers.enforces_keys = auth["mode"].text() == "enforce";
+  const std::string warnings = status::joined(auth["warnings"].texts(), "; ");
   if (!warnings.empty()) return {"keys", Verdict::kWarning, warnings};
   return {"keys", Verdict::kOk,
           *answers.enforces_keys ? "requests need a key"
@@ -214,49 +210,31 @@ Check check_keys(client::HttpClient& client, doctor::ServerAnswers& answers) {
 }
 
 void check_server_warnings(client::HttpClient& client, std::vector<Check>& checks) {
-  const auto answer = client.send({.path = "/api/v1/status", .total_max = std::chrono::seconds(5)});
-  const std::optional<std::string> data = answer ? json_member(answer->body, "data") : std::nullopt;
-  for (const char* section : {"retention", "limits"}) {
-    std::optional<std::string> found = data;
-    for (const char* name : {section, "warnings"})
-      if (found) found = json_member(*found, name);
-    for (const std::string& warning : json_elements(found.value_or("[]")))
-      checks.push_back({section, Verdict::kWarning, base::Json(warning).text()});
-  }
-  const std::string lowered = base::Json(data.value_or("{}"))["memory"]["warning"].text();
+  const base::Json data = doctor_data(client, "/api/v1/status");
+  for (const char* section : {"retention", "limits"})
+    for (const std::string& warning : data[section]["warnings"].texts())
+      checks.push_back({section, Verdict::kWarning, warning});
+  const std::string lowered = data["memory"]["warning"].text();
   if (!lowered.empty() && std::ranges::count(checks, lowered, &Check::detail) == 0)
     checks.push_back({"memory", Verdict::kWarning, lowered});
 }
 
-// The elements of a list in the answer's data; none if the server does not give it to this key.
-std::vector<std::string> doctor_list(client::HttpClient& client, const std::string& path,
-                                     std::string_view name) {
-  const auto answer = client.send({.path = path, .total_max = std::chrono::seconds(5)});
-  const auto data = answer ? json_member(answer->body, "data") : std::nullopt;
-  return json_items(data.value_or("{}"), name);
-}
-
 void check_ingest_warnings(client::HttpClient& client, std::vector<Check>& checks) {
-  for (const std::string& shipper : doctor_list(client, "/api/v1/shippers", "shippers")) {
-    const std::string warning = json_string_member(shipper, "warning");
+  for (const base::Json& shipper : doctor_data(client, "/api/v1/shippers")["shippers"].items()) {
+    const std::string warning = shipper["warning"].text();
     if (warning.empty()) continue;
     checks.push_back({"shippers", Verdict::kWarning, warning + "; see lynxdb shippers"});
     break;
   }
-  for (const std::string& step : doctor_list(client, "/api/v1/pipelines", "steps"))
-    if (const std::string errors = json_member(step, "errors").value_or("0"); errors != "0")
+  for (const base::Json& step : doctor_data(client, "/api/v1/pipelines")["steps"].items())
+    if (const std::string errors = step["errors"].compact("0"); errors != "0")
       checks.push_back({"pipelines", Verdict::kWarning,
-                        "step " + json_member(step, "step").value_or("") + " of '" +
-                            json_string_member(step, "pipeline") + "' has failed on " + errors +
+                        "step " + step["step"].compact() + " of '" + step["pipeline"].text() +
+                            "' has failed on " + errors +
                             " of its events; search for _pipeline_error=*"});
-  for (const std::string& quota : doctor_list(client, "/api/v1/usage?from=now", "quotas"))
-    if (const std::string state = json_string_member(quota, "state"); state != "ok")
-      checks.push_back(
-          {"quotas", Verdict::kWarning,
-           "the " + json_string_member(quota, "kind") + " '" + json_string_member(quota, "name") +
-               (state == "throttled" ? "' is over its ingest_rate"
-                                     : "' has used " + json_member(quota, "percent").value_or("") +
-                                           "% of its daily_bytes")});
+  for (const base::Json& quota : doctor_data(client, "/api/v1/usage?from=now")["quotas"].items())
+    if (quota["state"].text() != "ok")
+      checks.push_back({"quotas", Verdict::kWarning, status::quota_warning(quota)});
 }
 
 Check check_segments(client::HttpClient& client, doctor::ServerAnswers& answers) {
@@ -513,12 +491,12 @@ int run_doctor_command(const Session& given) {
 
 }  // namespace
 
-const Command kDoctorCommand = {"doctor",
-                                "",
-                                "[--bundle [FILE]]",
-                                "find what is wrong, and print the command that repairs it",
-                                declare_doctor_flags,
-                                run_doctor_command,
-                                false};
+const Command kDoctorCommand = {
+    .name = "doctor",
+    .arguments = "[--bundle [FILE]]",
+    .summary = "find what is wrong, and print the command that repairs it",
+    .declare_flags = declare_doctor_flags,
+    .run = run_doctor_command,
+    .reads_settings = false};
 
 }  // namespace lynxdb::cli

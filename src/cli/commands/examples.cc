@@ -46,18 +46,16 @@ In a pipe
   lynxdb query -f app.log --fail-on-empty 'deploy finished' && echo deployed
 )";
 
-void declare_examples_flags(FlagSet& /*flags*/, Arguments& /*arguments*/) {}
-
 int run_examples_command(const Session& session) {
-  if (!session.arguments.positionals.empty())
-    return wrong_arguments(session, kExamplesCommand, "examples takes no arguments");
   return print_data(session.console, kExamples) ? kExitOk : kExitFailure;
 }
 
 }  // namespace
 
-const Command kExamplesCommand = {
-    "examples",           "cookbook", "", "show example queries", declare_examples_flags,
-    run_examples_command, false};
+const Command kExamplesCommand = {.name = "examples",
+                                  .alias = "cookbook",
+                                  .summary = "show example queries",
+                                  .run = run_examples_command,
+                                  .reads_settings = false};
 
 }  // namespace lynxdb::cli

@@ -27,42 +27,30 @@ void declare_explain_flags(FlagSet& flags, Arguments& arguments) {
                "also run the query and show statistics for each step");
 }
 
-class DiscardingWriter final : public output::Writer {
- public:
-  Result<> write(const event::EventBatch& /*batch*/) override { return {}; }
-};
-
 int run_explain_command(const Session& session) {
   const std::vector<std::string>& words = session.arguments.positionals;
   if (words.size() != 1)
     return wrong_arguments(session, kExplainCommand, "explain takes one query, in quotes");
   if (words.front().find_first_not_of(" \t\r\n") == std::string::npos)
     return wrong_arguments(session, kExplainCommand, "the query is empty");
-  const Result<std::string> scoped = in_chosen_index(session, words.front());
-  if (!scoped.has_value()) return usage_error(session, scoped.error());
+  const std::string scoped = TRY(or_usage_error(session, in_chosen_index(session, words.front())));
   if (choose_mode(session) == Mode::kServer)
     return explain_remote_query(
-        session, *scoped,
+        session, scoped,
         session.arguments.analyze ? ExplainTo::kAnalysisOutput : ExplainTo::kOutput);
   const int explained = explain_query(session, words.front());
   if (explained != 0 || !session.arguments.analyze) return explained;
-  const MakeWriter discard = [](const output::WriterOptions& /*options*/,
-                                output::OutputBuffer& /*out*/,
-                                query::SpillSpace& /*spill*/) -> std::unique_ptr<output::Writer> {
-    return std::make_unique<DiscardingWriter>();
-  };
+  const MakeWriter discard = into([](const event::EventBatch& /*batch*/) {});
   return run_query(session, words.front(), {.make = discard, .analysis_is_data = true});
 }
 
 }  // namespace
 
-const Command kExplainCommand = {"explain",
-                                 "",
-                                 "QUERY [FILE...]",
-                                 "show a query's execution plan",
-                                 declare_explain_flags,
-                                 run_explain_command,
-                                 true,
-                                 1};
+const Command kExplainCommand = {.name = "explain",
+                                 .arguments = "QUERY [FILE...]",
+                                 .summary = "show a query's execution plan",
+                                 .declare_flags = declare_explain_flags,
+                                 .run = run_explain_command,
+                                 .words_before_files = 1};
 
 }  // namespace lynxdb::cli

@@ -260,12 +260,11 @@ int run_export_command(const Session& given) {
 
 }  // namespace
 
-const Command kExportCommand = {"export",
-                                "",
-                                "[SEARCH]",
-                                "write events to a directory or a bucket, or keep an archive",
-                                declare_export_flags,
-                                run_export_command,
-                                true};
+const Command kExportCommand = {
+    .name = "export",
+    .arguments = "[SEARCH]",
+    .summary = "write events to a directory or a bucket, or keep an archive",
+    .declare_flags = declare_export_flags,
+    .run = run_export_command};
 
 }  // namespace lynxdb::cli

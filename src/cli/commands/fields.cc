@@ -131,13 +131,12 @@ int run_fields_command(const Session& given) {
 
 }  // namespace
 
-const Command kFieldsCommand = {"fields",
-                                "f",
-                                "[NAME [FILE...]]",
-                                "list fields, or the values of one field",
-                                declare_fields_flags,
-                                run_fields_command,
-                                true,
-                                1};
+const Command kFieldsCommand = {.name = "fields",
+                                .alias = "f",
+                                .arguments = "[NAME [FILE...]]",
+                                .summary = "list fields, or the values of one field",
+                                .declare_flags = declare_fields_flags,
+                                .run = run_fields_command,
+                                .words_before_files = 1};
 
 }  // namespace lynxdb::cli

@@ -1,4 +1,5 @@
 // lynxdb formats: what files are taken for, each with its first event.
+#include <array>
 #include <map>
 #include <memory>
 #include <string>
@@ -22,21 +23,8 @@ void declare_formats_flags(FlagSet& flags, Arguments& arguments) {
 }
 
 std::string_view packing_of(query::Compression compression) {
-  switch (compression) {
-    case query::Compression::kNone:
-      return "";
-    case query::Compression::kGzip:
-      return "gzip, ";
-    case query::Compression::kZstd:
-      return "zstd, ";
-    case query::Compression::kBzip2:
-      return "bzip2, ";
-    case query::Compression::kXz:
-      return "xz, ";
-    case query::Compression::kLzma:
-      return "lzma, ";
-  }
-  return "";
+  constexpr std::array kPackings = {"", "gzip, ", "zstd, ", "bzip2, ", "xz, ", "lzma, "};
+  return kPackings.at(static_cast<std::size_t>(compression));
 }
 
 // The first lines of `input`, about as much as was looked at to tell what it is.
@@ -110,16 +98,16 @@ int run_formats_command(const Session& given) {
     return wrong_arguments(given, kFormatsCommand, "specify files, or - for standard input");
   Session session = given;
   session.arguments.files = session.arguments.positionals;
-  const Result<PipeInput> input = resolve_input(session, base::real_clock().wall_ns());
-  if (!input.has_value()) return report_failure(session.console, input.error());
+  const PipeInput input =
+      TRY(or_failure(session, resolve_input(session, base::real_clock().wall_ns())));
   int code = kExitOk;
   const query::Cancellation never;
-  const auto members = query::Members::of(input->listing, never);
+  const auto members = query::Members::of(input.listing, never);
   while (true) {
     Result<std::optional<query::Member>> member = members->next();
     if (member.has_value() && !*member) break;
     const Result<std::string> text =
-        member.has_value() ? description(**member, input->parser, input->encoding) : member.error();
+        member.has_value() ? description(**member, input.parser, input.encoding) : member.error();
     if (!text.has_value())
       code = report_failure(session.console, text.error());
     else if (!print_data(session.console, *text))
@@ -131,12 +119,10 @@ int run_formats_command(const Session& given) {
 
 }  // namespace
 
-const Command kFormatsCommand = {"formats",
-                                 "",
-                                 "FILE...",
-                                 "show the detected format and first event of each file",
-                                 declare_formats_flags,
-                                 run_formats_command,
-                                 true};
+const Command kFormatsCommand = {.name = "formats",
+                                 .arguments = "FILE...",
+                                 .summary = "show the detected format and first event of each file",
+                                 .declare_flags = declare_formats_flags,
+                                 .run = run_formats_command};
 
 }  // namespace lynxdb::cli

@@ -51,18 +51,15 @@ Result<client::Response> ask(const Session& session) {
 }
 
 int run_health_command(const Session& session) {
-  if (!session.arguments.positionals.empty())
-    return wrong_arguments(session, kHealthCommand, "health takes no arguments");
-  const Result<client::Response> response = ask(session);
-  if (!response.has_value()) return report_failure(session.console, response.error());
-  const auto status = json_member(response->body, "status");
-  if (!status) return report_refusal(session.console, client::read_server_error(*response));
+  const client::Response response = TRY(or_failure(session, ask(session)));
+  const auto status = json_member(response.body, "status");
+  if (!status) return report_refusal(session.console, client::read_server_error(response));
   const int printed =
-      print_object(session, response->body.substr(0, response->body.find_last_not_of(" \r\n") + 1));
-  if (printed != kExitOk || (response->ok() && *status == "\"ok\"")) return printed;
-  const std::string reason = json_string_member(response->body, "reason");
+      print_object(session, response.body.substr(0, response.body.find_last_not_of(" \r\n") + 1));
+  if (printed != kExitOk || (response.ok() && *status == "\"ok\"")) return printed;
+  const std::string reason = json_string_member(response.body, "reason");
   const std::string why = reason.empty() ? "" : ": " + reason;
-  if (response->ok() && *status == "\"degraded\"") {
+  if (response.ok() && *status == "\"degraded\"") {
     session.console.hint("the server is degraded" + why);
     return kExitOk;
   }
@@ -73,12 +70,9 @@ int run_health_command(const Session& session) {
 
 }  // namespace
 
-const Command kHealthCommand = {"health",
-                                "",
-                                "",
-                                "check whether a server is accepting requests",
-                                declare_health_flags,
-                                run_health_command,
-                                true};
+const Command kHealthCommand = {.name = "health",
+                                .summary = "check whether a server is accepting requests",
+                                .declare_flags = declare_health_flags,
+                                .run = run_health_command};
 
 }  // namespace lynxdb::cli

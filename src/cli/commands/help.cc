@@ -53,12 +53,11 @@ int run_help_command(const Session& session) {
 
 }  // namespace
 
-const Command kHelpCommand = {"help",
-                              "",
-                              "[COMMAND]",
-                              "list the commands, or explain a command or function",
-                              declare_help_flags,
-                              run_help_command,
-                              false};
+const Command kHelpCommand = {.name = "help",
+                              .arguments = "[COMMAND]",
+                              .summary = "list the commands, or explain a command or function",
+                              .declare_flags = declare_help_flags,
+                              .run = run_help_command,
+                              .reads_settings = false};
 
 }  // namespace lynxdb::cli

@@ -217,27 +217,22 @@ int run_import_command(const Session& given) {
   if (!paths.has_value()) return wrong_arguments(given, kImportCommand, paths.error().message);
   Session session = given;
   session.arguments.sourcetype = "json";
-  if (const Result<> flags = check_flags(session); !flags.has_value()) {
-    session.console.error(flags.error());
-    return kExitUsage;
-  }
+  TRY(or_usage_error(session, check_flags(session)));
   if (!session.arguments.dry_run)
     return send_files(session, *paths, [&session](const Conversion& conversion, Stream input) {
       return convert(session, conversion, std::move(input));
     });
-  if (const Result<> shown = show_all(session, *paths); !shown.has_value())
-    return report_failure(session.console, shown.error());
+  TRY(or_failure(session, show_all(session, *paths)));
   return kExitOk;
 }
 
 }  // namespace
 
-const Command kImportCommand = {"import",
-                                "",
-                                "[FILE... | URL]",
-                                "import CSV, NDJSON, or history from Loki or Elasticsearch",
-                                declare_import_flags,
-                                run_import_command,
-                                true};
+const Command kImportCommand = {
+    .name = "import",
+    .arguments = "[FILE... | URL]",
+    .summary = "import CSV, NDJSON, or history from Loki or Elasticsearch",
+    .declare_flags = declare_import_flags,
+    .run = run_import_command};
 
 }  // namespace lynxdb::cli

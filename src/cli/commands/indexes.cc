@@ -52,21 +52,17 @@ void print_index_warnings(const Session& session, std::string_view object) {
 }
 
 int list_indexes(const Session& session) {
-  const CallOutcome outcome = get_from_server(session, "/api/v1/indexes");
-  if (!outcome.data) return outcome.exit_code;
-  const auto rows = json_items(*outcome.data, "indexes");
-  if (rows.empty()) session.console.hint("the server holds no events yet");
-  return print_rows(session, rows);
+  const ServerReply outcome = TRY(get_from_server(session, "/api/v1/indexes"));
+  const auto rows = json_items(outcome.data, "indexes");
+  return print_list(session, rows, "the server holds no events yet");
 }
 
 int list_pending_deletions(const Session& session) {
-  const CallOutcome outcome = get_from_server(session, "/api/v1/status");
-  if (!outcome.data) return outcome.exit_code;
-  const std::string status = json_member(*outcome.data, "retention").value_or("{}");
+  const ServerReply outcome = TRY(get_from_server(session, "/api/v1/status"));
+  const std::string status = json_member(outcome.data, "retention").value_or("{}");
   const auto rows = json_items(status, "pending");
   print_index_warnings(session, status);
-  if (rows.empty()) session.console.hint("no stored events are waiting for a grace period to end");
-  return print_rows(session, rows);
+  return print_list(session, rows, "no stored events are waiting for a grace period to end");
 }
 
 std::string index_events_text(const std::string& row) {
@@ -114,27 +110,25 @@ int change_indexes(const Session& session, const IndexCall& call) {
     return ask_server(session, call.method, path, call.body);
   };
   if (!arguments.dry_run && !arguments.yes) {
-    const CallOutcome preview = ask(true);
-    if (!preview.data) return preview.exit_code;
+    const ServerReply preview = TRY(ask(true));
     const auto lists = [&](std::string_view name) {
-      return !json_items(*preview.data, name).empty();
+      return !json_items(preview.data, name).empty();
     };
-    if (lists("deletions") || json_member(*preview.data, "irreversible") == "true" ||
-        (lists("warnings") && json_member(*preview.data, "destructive") == "true")) {
-      print_index_warnings(session, *preview.data);
-      session.console.prompt(index_outcome_text(*preview.data, is_immediate));
+    if (lists("deletions") || json_member(preview.data, "irreversible") == "true" ||
+        (lists("warnings") && json_member(preview.data, "destructive") == "true")) {
+      print_index_warnings(session, preview.data);
+      session.console.prompt(index_outcome_text(preview.data, is_immediate));
       if (!session.console.confirm("Continue?")) return kExitFailure;
     }
   }
-  const CallOutcome outcome = ask(arguments.dry_run);
-  if (!outcome.data) return outcome.exit_code;
-  print_index_warnings(session, *outcome.data);
-  if (arguments.format) return print_object(session, *outcome.data);
-  std::string text = (arguments.dry_run ? "Dry run. " : "Done. ") +
-                     index_outcome_text(*outcome.data, is_immediate);
-  if (!arguments.dry_run && !is_immediate && json_member(*outcome.data, "destructive") == "true")
+  const ServerReply outcome = TRY(ask(arguments.dry_run));
+  print_index_warnings(session, outcome.data);
+  if (arguments.format) return print_object(session, outcome.data);
+  std::string text =
+      (arguments.dry_run ? "Dry run. " : "Done. ") + index_outcome_text(outcome.data, is_immediate);
+  if (!arguments.dry_run && !is_immediate && json_member(outcome.data, "destructive") == "true")
     text += "To undo this before then, " + call.undo + "\n";
-  return print_data(session.console, text) ? kExitOk : kExitFailure;
+  return print_text(session, text);
 }
 
 constexpr std::string_view kDefaultIndexSettings =
@@ -144,9 +138,7 @@ constexpr std::string_view kDefaultIndexSettings =
 std::string index_settings_json(const Arguments& arguments) {
   const auto& own = arguments.own<IndexesFlags>();
   const std::optional<std::string>& group_by = own.index_group_by;
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object();
+  event::JsonObject out;
   if (own.retention) out.member("retention", *own.retention);
   if (own.max_size) out.member("max_size", *own.max_size);
   if (own.immutable || own.is_mutable) out.member("immutable", own.immutable);
@@ -161,8 +153,7 @@ std::string index_settings_json(const Arguments& arguments) {
     for (std::string field; std::getline(fields >> std::ws, field, ',');) out.string(field);
     out.end_array();
   }
-  out.end_object();
-  return text;
+  return out.finish();
 }
 
 int run_indexes_command(const Session& session) {
@@ -204,12 +195,11 @@ int run_indexes_command(const Session& session) {
 
 }  // namespace
 
-const Command kIndexesCommand = {"indexes",
-                                 "",
-                                 "[set|unset|drop|undrop NAME | pending | skip-grace [NAME]]",
-                                 "list, limit or drop a server's indexes",
-                                 declare_indexes_flags,
-                                 run_indexes_command,
-                                 true};
+const Command kIndexesCommand = {
+    .name = "indexes",
+    .arguments = "[set|unset|drop|undrop NAME | pending | skip-grace [NAME]]",
+    .summary = "list, limit or drop a server's indexes",
+    .declare_flags = declare_indexes_flags,
+    .run = run_indexes_command};
 
 }  // namespace lynxdb::cli

@@ -33,8 +33,7 @@ void declare_ingest_flags(FlagSet& flags, Arguments& arguments) {
 int run_ingest_command(const Session& session) {
   const Arguments& arguments = session.arguments;
   const auto& own = arguments.own<IngestFlags>();
-  if (const auto encoding = input_encoding(arguments); !encoding)
-    return usage_error(session, encoding.error());
+  TRY(or_usage_error(session, input_encoding(arguments)));
   if (own.follow && arguments.positionals.empty())
     return wrong_arguments(session, kIngestCommand, "--follow needs files, globs or a bucket");
   const std::vector<std::string>& places = arguments.positionals;
@@ -55,12 +54,11 @@ int run_ingest_command(const Session& session) {
 
 }  // namespace
 
-const Command kIngestCommand = {"ingest",
-                                "i",
-                                "[FILE...]",
-                                "send log files or standard input to a server",
-                                declare_ingest_flags,
-                                run_ingest_command,
-                                true};
+const Command kIngestCommand = {.name = "ingest",
+                                .alias = "i",
+                                .arguments = "[FILE...]",
+                                .summary = "send log files or standard input to a server",
+                                .declare_flags = declare_ingest_flags,
+                                .run = run_ingest_command};
 
 }  // namespace lynxdb::cli

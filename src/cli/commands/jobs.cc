@@ -40,13 +40,8 @@ std::vector<std::string> short_rows(std::vector<std::string> activities, std::st
   for (std::string& activity : activities) {
     const std::string progress = member(activity, "progress");
     const std::string key = json_string_member(activity, "key");
-    std::string row;
-    event::JsonWriter out(row);
-    out.begin_object()
-        .name("id")
-        .raw(member(activity, "id"))
-        .name(first)
-        .raw(member(activity, first));
+    event::JsonObject out;
+    out.name("id").raw(member(activity, "id")).name(first).raw(member(activity, first));
     out.member("who", (key.empty() ? "" : key + "@") + json_string_member(activity, "client"))
         .name("node")
         .raw(member(activity, "node"));
@@ -58,9 +53,8 @@ std::vector<std::string> short_rows(std::vector<std::string> activities, std::st
                            : fmt::format("{:.0f}%", number(progress, "percent")));
     out.member("MB", fmt::format("{:.1f}", number(progress, "bytes") / (1U << 20U)))
         .name("query")
-        .raw(member(activity, "query"))
-        .end_object();
-    activity = std::move(row);
+        .raw(member(activity, "query"));
+    activity = out.finish();
   }
   return activities;
 }
@@ -69,7 +63,7 @@ bool is_for_people(const Session& session) {
   return session.streams.output_is_terminal && !session.arguments.format;
 }
 
-std::string silent_nodes(const CallOutcome& list) {
+std::string silent_nodes(const ServerReply& list) {
   const std::string nodes = member(list.meta, "silent_nodes");
   return json_elements(nodes).empty() ? "" : "these nodes are not responding: " + nodes + "\n";
 }
@@ -77,27 +71,21 @@ std::string silent_nodes(const CallOutcome& list) {
 int cancel(const Session& session, const Command& command) {
   const std::vector<std::string>& words = session.arguments.positionals;
   if (words.size() != 1) return wrong_arguments(session, command, "--cancel takes one id");
-  const CallOutcome outcome =
-      ask_server(session, "DELETE", "/api/v1/query/running/" + base::percent_encode(words.front()));
-  if (outcome.data)
-    session.console.note(words.front() + " is " + json_string_member(*outcome.data, "status"));
-  return outcome.exit_code;
+  const ServerReply outcome = TRY(ask_server(
+      session, "DELETE", "/api/v1/query/running/" + base::percent_encode(words.front())));
+  session.console.note(words.front() + " is " + json_string_member(outcome.data, "status"));
+  return kExitOk;
 }
 
 // --- jobs
 
 int start_job(const Session& session) {
-  const auto range = remote_range(session);
-  if (!range) return report_failure(session.console, range.error());
-  std::string body;
-  event::JsonWriter out(body);
-  out.begin_object().member("q", *session.arguments.own<JobsFlags>().start).member("wait", 0);
-  for (const auto& [name, time] : *range) out.member(name, time);
-  out.end_object();
-  const CallOutcome job = ask_server(session, "POST", "/api/v1/query", body);
-  if (!job.data) return job.exit_code;
-  return print_data(session.console, json_string_member(*job.data, "job_id") + "\n") ? kExitOk
-                                                                                     : kExitFailure;
+  const auto range = TRY(or_failure(session, remote_range(session)));
+  event::JsonObject out;
+  out.member("q", *session.arguments.own<JobsFlags>().start).member("wait", 0);
+  for (const auto& [name, time] : range) out.member(name, time);
+  const ServerReply job = TRY(ask_server(session, "POST", "/api/v1/query", out.finish()));
+  return print_text(session, json_string_member(job.data, "job_id") + "\n");
 }
 
 std::vector<std::string> rows_of(const std::string& result) {
@@ -116,10 +104,10 @@ std::vector<std::string> rows_of(const std::string& result) {
 }
 
 // The job with all its rows, once it has ended or --timeout has passed.
-CallOutcome await_job(const Session& session, const std::string& id) {
+OrExit<ServerReply> await_job(const Session& session, const std::string& id) {
   using std::chrono::steady_clock;
-  const auto patience = time_limit(session.arguments, {});
-  if (!patience) return {std::nullopt, "", report_failure(session.console, patience.error())};
+  const auto patience = or_failure(session, time_limit(session.arguments, {}));
+  if (!patience) return std::unexpected(patience.error());
   // --timeout is for the job: a short one must not end the requests about it.
   Session asking = session;
   asking.arguments.timeout.reset();
@@ -127,9 +115,9 @@ CallOutcome await_job(const Session& session, const std::string& id) {
   const auto start = steady_clock::now();
   base::Backoff backoff(std::chrono::milliseconds(10), std::chrono::milliseconds(500));
   while (true) {
-    CallOutcome job = get_from_server(asking, path + "?limit=1");
-    if (!job.data) return job;
-    if (json_string_member(*job.data, "status") != "running" ||
+    OrExit<ServerReply> job = get_from_server(asking, path + "?limit=1");
+    if (!job) return job;
+    if (json_string_member(job->data, "status") != "running" ||
         (patience->count() != 0 && steady_clock::now() - start >= *patience))
       return get_from_server(asking, fmt::format("{}?limit={}", path, UINT32_MAX));
     std::this_thread::sleep_for(backoff.next());
@@ -144,20 +132,19 @@ void report_job_meta(const Session& session, const std::string& meta) {
 }
 
 int show_job(const Session& session, const std::string& id) {
-  const CallOutcome job = await_job(session, id);
-  if (!job.data) return job.exit_code;
-  if (const auto error = json_member(*job.data, "error"))
+  const ServerReply job = TRY(await_job(session, id));
+  if (const auto error = json_member(job.data, "error"))
     return report_refusal(session.console, client::read_error_object(*error, 0));
-  const auto result = json_member(*job.data, "results");
+  const auto result = json_member(job.data, "results");
   const int printed =
-      print_rows(session, rows_of(result.value_or(member(*job.data, "partial_results"))));
+      print_rows(session, rows_of(result.value_or(member(job.data, "partial_results"))));
   if (result && member(*result, "has_more") == "true")
     session.console.print("warning: the query has more rows than a job keeps");
-  report_job_meta(session, member(*job.data, "meta"));
+  report_job_meta(session, member(job.data, "meta"));
   if (result) return printed;
   session.console.print(fmt::format("warning: the job is {} at {:.0f}%: the result is incomplete",
-                                    json_string_member(*job.data, "status"),
-                                    number(member(*job.data, "progress"), "percent")));
+                                    json_string_member(job.data, "status"),
+                                    number(member(job.data, "progress"), "percent")));
   return kExitFailure;
 }
 
@@ -170,13 +157,12 @@ int run_jobs(const Session& session) {
                            "jobs takes one id, or --start with a query in quotes");
   if (own.start) return start_job(session);
   if (!arguments.positionals.empty()) return show_job(session, arguments.positionals.front());
-  const CallOutcome list = get_from_server(
-      session,
-      client::with_parameters("/api/v1/query/jobs", {{"status", own.status.value_or("")}}));
-  if (!list.data) return list.exit_code;
+  const ServerReply list =
+      TRY(get_from_server(session, client::with_parameters("/api/v1/query/jobs",
+                                                           {{"status", own.status.value_or("")}})));
   if (const std::string silent = silent_nodes(list); !silent.empty())
     session.console.print("warning: " + silent);
-  const std::vector<std::string> jobs = json_elements(member(*list.data, "jobs"));
+  const std::vector<std::string> jobs = json_elements(member(list.data, "jobs"));
   if (jobs.empty()) session.console.hint("no jobs; lynxdb jobs --start 'QUERY' starts one");
   return print_rows(session, is_for_people(session) ? short_rows(jobs, "status") : jobs);
 }
@@ -205,13 +191,11 @@ std::string top_title(const Session& session, std::size_t running) {
   const auto answer = client::HttpClient(*options).send(
       {.path = "/api/v1/status", .total_max = std::chrono::seconds(5)});
   if (!answer || !answer->ok()) return title;
-  const std::string status = member(answer->body, "data");
-  const std::string events = member(status, "events");
-  return fmt::format("{} | {} | {} | this node: {:.0f} events/s, disk {:.0f}%", title,
-                     json_string_member(status, "health"),
-                     output::counted(static_cast<std::uint64_t>(number(events, "total")), "event"),
-                     number(events, "ingest_rate"),
-                     number(member(status, "storage"), "usage_percent"));
+  const base::Json status = base::Json(answer->body)["data"];
+  return fmt::format(
+      "{} | {} | {} | this node: {:.0f} events/s, disk {:.0f}%", title, status["health"].text(),
+      output::counted(status["events"]["total"].count().value_or(0), "event"),
+      status["events"]["ingest_rate"].number(), status["storage"]["usage_percent"].number());
 }
 
 int run_top(const Session& given) {
@@ -220,19 +204,18 @@ int run_top(const Session& given) {
     return wrong_arguments(
         given, kTopCommand,
         "top lists running queries; for the most common values: lynxdb '| top FIELD'");
-  const auto every = repeat_interval(given, std::chrono::seconds(2));
-  if (!every) return report_failure(given.console, every.error());
+  const auto every = TRY(or_failure(given, repeat_interval(given, std::chrono::seconds(2))));
   Session session = given;
   session.arguments.no_color = true;
-  for (bool is_first = true;; is_first = false, std::this_thread::sleep_for(*every)) {
-    const CallOutcome list = get_from_server(given, "/api/v1/query/running");
-    if (!list.data && is_first) return list.exit_code;
-    if (!list.data) continue;
-    const std::vector<std::string> queries = json_elements(member(*list.data, "queries"));
-    std::string lines = silent_nodes(list);
+  for (bool is_first = true;; is_first = false, std::this_thread::sleep_for(every)) {
+    const OrExit<ServerReply> list = get_from_server(given, "/api/v1/query/running");
+    if (!list && is_first) return list.error();
+    if (!list) continue;
+    const std::vector<std::string> queries = json_items(list->data, "queries");
+    std::string lines = silent_nodes(*list);
     if (!is_for_people(given)) {
       if (!lines.empty()) given.console.print("warning: " + lines);
-      return given.arguments.format ? print_rows(given, queries) : print_object(given, *list.data);
+      return given.arguments.format ? print_rows(given, queries) : print_object(given, list->data);
     }
     session.captured = &lines;
     session.streams.output_width = terminal_size().width;
@@ -252,15 +235,15 @@ void declare_top_flags(FlagSet& flags, Arguments& arguments) {
 
 }  // namespace
 
-const Command kJobsCommand = {"jobs",
-                              "",
-                              "[ID]",
-                              "run queries in the background and fetch their results",
-                              declare_jobs_flags,
-                              run_jobs,
-                              true};
-const Command kTopCommand = {
-    "top",   "",  "[--cancel ID]", "show or cancel running queries on all nodes", declare_top_flags,
-    run_top, true};
+const Command kJobsCommand = {.name = "jobs",
+                              .arguments = "[ID]",
+                              .summary = "run queries in the background and fetch their results",
+                              .declare_flags = declare_jobs_flags,
+                              .run = run_jobs};
+const Command kTopCommand = {.name = "top",
+                             .arguments = "[--cancel ID]",
+                             .summary = "show or cancel running queries on all nodes",
+                             .declare_flags = declare_top_flags,
+                             .run = run_top};
 
 }  // namespace lynxdb::cli

@@ -1,10 +1,13 @@
 // lynxdb keys: makes, lists, rotates and revokes the API keys and personal tokens of a server.
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <array>
 #include <chrono>
 #include <optional>
 
 #include "cli/command.h"
+#include "cli/exit_code.h"
 #include "cli/keys/saved_logins.h"
 #include "cli/query/remote_range.h"
 #include "cli/remote/server_call.h"
@@ -13,7 +16,6 @@
 #include "data/event/json_writer.h"
 #include "platform/base/json.h"
 #include "platform/base/percent_encoding.h"
-#include "platform/base/suggest.h"
 #include "platform/client/address.h"
 #include "platform/client/server_error.h"
 #include "platform/config/values.h"
@@ -67,10 +69,9 @@ void declare_keys_flags(FlagSet& flags, Arguments& arguments) {
 
 std::string request_body(const Arguments& arguments, std::string_view label,
                          const std::string& name) {
-  std::string body;
-  event::JsonWriter out(body);
+  event::JsonObject out;
   const auto& own = arguments.own<KeysFlags>();
-  out.begin_object().member(label, name).member("root", own.root);
+  out.member(label, name).member("root", own.root);
   if (own.scope) out.member("scope", *own.scope);
   if (own.description) out.member("description", *own.description);
   if (own.expires && own.expires != "never")
@@ -88,15 +89,13 @@ std::string request_body(const Arguments& arguments, std::string_view label,
     }
     out.end_array();
   }
-  out.end_object();
-  return body;
+  return out.finish();
 }
 
 // The token alone, for `KEY=$(lynxdb keys create ...)`; all of the key with --format.
 int print_secret(const Session& session, const std::string& key) {
   if (session.arguments.format) return print_object(session, key);
-  return print_data(session.console, json_string_member(key, "token") + "\n") ? kExitOk
-                                                                              : kExitFailure;
+  return print_text(session, json_string_member(key, "token") + "\n");
 }
 
 int print_new_key(const Session& session, const std::string& key) {
@@ -117,20 +116,13 @@ int create(const Session& session, const std::string& name) {
     return wrong_arguments(session, kKeysCommand,
                            "keys create needs --role, or --scope: ingest for a shipper, query for "
                            "a reader, or full");
-  const CallOutcome made = ask_server(session, "POST", "/api/v1/auth/keys",
-                                      request_body(session.arguments, "name", name));
-  return made.data ? print_new_key(session, *made.data) : made.exit_code;
-}
-
-std::vector<std::string> listed(const CallOutcome& outcome, std::string_view member) {
-  return json_elements(json_member(*outcome.data, member).value_or("[]"));
+  const std::string body = request_body(session.arguments, "name", name);
+  return print_new_key(session, TRY(ask_server(session, "POST", "/api/v1/auth/keys", body)).data);
 }
 
 // What fits on a terminal.
 std::string short_row(const std::string& key) {
-  std::string row;
-  event::JsonWriter out(row);
-  out.begin_object();
+  event::JsonObject out;
   for (const char* name : {"id", "name", "description", "scope", "roles", "groups", "state",
                            "indexes", "sources", "expires_at", "last_used_at", "old_secrets"}) {
     const std::string value = json_member(key, name).value_or("null");
@@ -139,16 +131,14 @@ std::string short_row(const std::string& key) {
                            ? "\"root\""
                            : value);
   }
-  out.end_object();
-  return row;
+  return out.finish();
 }
 
 int print_listed(const Session& session, const std::string& member, std::string_view if_none,
                  std::string_view query = "") {
-  const CallOutcome outcome =
-      get_from_server(session, "/api/v1/auth/" + member + std::string(query));
-  if (!outcome.data) return outcome.exit_code;
-  std::vector<std::string> rows = listed(outcome, member);
+  const ServerReply outcome =
+      TRY(get_from_server(session, "/api/v1/auth/" + member + std::string(query)));
+  std::vector<std::string> rows = json_items(outcome.data, member);
   if (rows.empty()) session.console.hint(if_none);
   if (session.streams.output_is_terminal && !session.arguments.format)
     std::ranges::transform(rows, rows.begin(), short_row);
@@ -163,17 +153,14 @@ int list(const Session& session, const std::string& /*operand*/) {
 // Without a name, the caller's own rights.
 int explain_key(const Session& session, const std::string& name) {
   std::string path = "/api/v1/auth/explain?name=" + base::percent_encode(name);
-  std::string groups;
-  for (const std::string& group : session.arguments.own<KeysFlags>().sign_in_groups)
-    groups += (groups.empty() ? "" : ",") + group;
+  const std::string groups =
+      fmt::format("{}", fmt::join(session.arguments.own<KeysFlags>().sign_in_groups, ","));
   if (!groups.empty()) path += "&groups=" + base::percent_encode(groups);
   if (auth::holds_token(name))
     return wrong_arguments(session, kKeysCommand, "keys explain takes a name or an id, not a key");
-  const CallOutcome outcome = get_from_server(session, path);
-  if (!outcome.data) return outcome.exit_code;
-  const std::vector<std::string> rows = listed(outcome, "grants");
-  if (rows.empty()) session.console.hint("no role or scope applies, so nothing is allowed");
-  return print_rows(session, rows);
+  const ServerReply outcome = TRY(get_from_server(session, path));
+  const std::vector<std::string> rows = json_items(outcome.data, "grants");
+  return print_list(session, rows, "no role or scope applies, so nothing is allowed");
 }
 
 // Its current secret, or an old one that still works.
@@ -182,19 +169,18 @@ bool has_secret(const std::string& key, std::string_view token) {
 }
 
 // By id, name, or the key itself, of which only the id is sent.
-CallOutcome find_active_key(const Session& session, const std::string& which) {
-  CallOutcome all = get_from_server(session, "/api/v1/auth/keys");
-  if (!all.data) return all;
-  std::vector<std::string> keys = listed(all, "keys");
+OrExit<std::string> find_active_key(const Session& session, const std::string& which) {
+  const OrExit<ServerReply> all = get_from_server(session, "/api/v1/auth/keys");
+  if (!all) return std::unexpected(all.error());
+  std::vector<std::string> keys = json_items(all->data, "keys");
   std::erase_if(keys, [&](const std::string& key) {
     return json_string_member(key, "id") != which && json_string_member(key, "name") != which &&
            !has_secret(key, which);
   });
-  if (keys.size() == 1) return {.data = keys.front()};
-  session.console.error(
-      (keys.empty() ? "no active key matches '" : "several keys match '") + which + "'",
-      "lynxdb keys list --all shows their ids");
-  return {.data = std::nullopt, .exit_code = kExitFailure};
+  if (keys.size() == 1) return keys.front();
+  return std::unexpected(command_error(
+      session, (keys.empty() ? "no active key matches '" : "several keys match '") + which + "'",
+      "lynxdb keys list --all shows their ids"));
 }
 
 std::string path_of_key(const std::string& key) {
@@ -223,13 +209,15 @@ Result<std::size_t> preview_key_rules(const Session& session, const std::string&
 int revoke(const Session& session, const std::string& which) {
   const Arguments& arguments = session.arguments;
   const auto& own = arguments.own<KeysFlags>();
-  const auto [key, meta, exit_code] = find_active_key(session, which);
-  if (!key) return exit_code;
-  const std::optional<std::string> successor =
-      own.reassign ? find_active_key(session, *own.reassign).data : std::nullopt;
-  if (own.reassign && !successor) return kExitFailure;
-  const std::string id = json_string_member(*key, "id");
-  std::string path = path_of_key(*key);
+  const std::string key = TRY(find_active_key(session, which));
+  std::optional<std::string> successor;
+  if (own.reassign) {
+    const OrExit<std::string> found = find_active_key(session, *own.reassign);
+    if (!found) return kExitFailure;
+    successor = *found;
+  }
+  const std::string id = json_string_member(key, "id");
+  std::string path = path_of_key(key);
   // A failed preview must not keep a leaked key alive.
   const Result<std::size_t> groups = preview_key_rules(session, path);
   if (!groups && arguments.dry_run) return report_failure(session.console, groups.error());
@@ -240,9 +228,8 @@ int revoke(const Session& session, const std::string& which) {
     return kExitOk;
   }
   if (successor) path += "?reassign=" + base::percent_encode(json_string_member(*successor, "id"));
-  const CallOutcome revoked = ask_server(session, "DELETE", path);
-  if (!revoked.data) return revoked.exit_code;
-  session.console.note("revoked " + id + " '" + json_string_member(*key, "name") + "'");
+  TRY(ask_server(session, "DELETE", path));
+  session.console.note("revoked " + id + " '" + json_string_member(key, "name") + "'");
   if (!groups || *groups == 0) return kExitOk;
   session.console.note(
       successor ? "its rules now belong to '" + json_string_member(*successor, "name") + "'"
@@ -261,33 +248,31 @@ int list_own_tokens(const Session& session, const std::string& /*operand*/) {
 int create_own_token(const Session& session, const std::string& description) {
   const auto& own = session.arguments.own<KeysFlags>();
   if (own.expires == "never") return wrong_arguments(session, kKeysCommand, "a token must expire");
-  const CallOutcome made = ask_server(session, "POST", "/api/v1/auth/tokens",
-                                      request_body(session.arguments, "description", description));
-  if (!made.data) return made.exit_code;
-  session.console.note("created " + json_string_member(*made.data, "id") + ", which expires at " +
-                       json_string_member(*made.data, "expires_at") +
+  const ServerReply made =
+      TRY(ask_server(session, "POST", "/api/v1/auth/tokens",
+                     request_body(session.arguments, "description", description)));
+  session.console.note("created " + json_string_member(made.data, "id") + ", which expires at " +
+                       json_string_member(made.data, "expires_at") +
                        "; the token is shown only once");
-  return print_secret(session, *made.data);
+  return print_secret(session, made.data);
 }
 
 int revoke_own_token(const Session& session, const std::string& id) {
   if (auth::holds_token(id))
     return wrong_arguments(session, kKeysCommand, "keys revoke-token takes an id, not a token");
-  const CallOutcome revoked =
-      ask_server(session, "DELETE", "/api/v1/auth/tokens/" + base::percent_encode(id));
-  if (revoked.data) session.console.note("revoked " + id);
-  return revoked.exit_code;
+  TRY(ask_server(session, "DELETE", "/api/v1/auth/tokens/" + base::percent_encode(id)));
+  session.console.note("revoked " + id);
+  return kExitOk;
 }
 
 // One session or token by its id, or everything of a person.
 int sign_out(const Session& session, const std::string& whom) {
   const bool is_id = whom.starts_with(auth::kSessionMark) || whom.starts_with(auth::kTokenMark);
-  const CallOutcome ended = ask_server(
+  const ServerReply ended = TRY(ask_server(
       session, "DELETE",
-      (is_id ? "/api/v1/auth/sessions/" : "/api/v1/auth/people/") + base::percent_encode(whom));
-  if (!ended.data) return ended.exit_code;
+      (is_id ? "/api/v1/auth/sessions/" : "/api/v1/auth/people/") + base::percent_encode(whom)));
   if (is_id) session.console.note("ended " + whom);
-  for (const std::string& change : base::Json(*ended.data)["changes"].texts())
+  for (const std::string& change : base::Json(ended.data)["changes"].texts())
     session.console.note(change);
   return kExitOk;
 }
@@ -305,65 +290,53 @@ Result<> replace_saved_key(const Session& session, const std::string& made,
 }
 
 int rotate_root(const Session& session, const std::string& /*operand*/) {
-  const CallOutcome made = ask_server(session, "POST", "/api/v1/auth/rotate-root");
-  if (!made.data) return made.exit_code;
-  const int printed = print_new_key(session, *made.data);
-  if (const Result<> saved = replace_saved_key(session, *made.data); !saved)
-    return report_failure(session.console, saved.error());
+  const ServerReply made = TRY(ask_server(session, "POST", "/api/v1/auth/rotate-root"));
+  const int printed = print_new_key(session, made.data);
+  TRY(or_failure(session, replace_saved_key(session, made.data)));
   const std::string old = json_string_member(made.meta, "not_revoked");
   if (old.empty()) return printed;
-  session.console.error("the old key may still be valid", "run lynxdb keys revoke " + old);
-  return kExitFailure;
+  return command_error(session, "the old key may still be valid", "run lynxdb keys revoke " + old);
 }
 
 int rotate_secret(const Session& session, const std::string& which) {
-  const auto [key, meta, exit_code] = find_active_key(session, which);
-  if (!key) return exit_code;
+  const std::string key = TRY(find_active_key(session, which));
   const std::optional<std::string>& overlap = session.arguments.own<KeysFlags>().overlap;
   std::string body;
   if (overlap) event::JsonWriter(body).begin_object().member("overlap", *overlap).end_object();
-  const CallOutcome made = ask_server(session, "POST", path_of_key(*key) + "/rotate", body);
-  if (!made.data) return made.exit_code;
+  const ServerReply made = TRY(ask_server(session, "POST", path_of_key(key) + "/rotate", body));
   session.console.note("the new secret is shown only once");
-  const std::vector<std::string> old_secrets = listed(made, "old_secrets");
+  const std::vector<std::string> old_secrets = json_items(made.data, "old_secrets");
   for (const std::string& old : old_secrets)
     session.console.note("the old secret " + json_string_member(old, "prefix") + " works until " +
                          json_string_member(old, "expires_at") + ", or lynxdb keys end-overlap");
-  const int printed = print_secret(session, *made.data);
-  if (const Result<> saved = replace_saved_key(session, *made.data, *key); !saved)
-    return report_failure(session.console, saved.error());
+  const int printed = print_secret(session, made.data);
+  TRY(or_failure(session, replace_saved_key(session, made.data, key)));
   return overlap == "0" && !old_secrets.empty() ? kExitFailure : printed;
 }
 
 int end_overlap(const Session& session, const std::string& which) {
-  const auto [key, meta, exit_code] = find_active_key(session, which);
-  if (!key) return exit_code;
-  const CallOutcome ended = ask_server(session, "DELETE", path_of_key(*key) + "/old-secrets");
-  if (ended.data) session.console.note("only the newest secret works now");
-  return ended.exit_code;
+  const std::string key = TRY(find_active_key(session, which));
+  TRY(ask_server(session, "DELETE", path_of_key(key) + "/old-secrets"));
+  session.console.note("only the newest secret works now");
+  return kExitOk;
 }
 
 int refused(const Session& session, const std::string& /*operand*/) {
-  const auto range = remote_range(session);
-  if (!range) return report_failure(session.console, range.error());
-  const CallOutcome outcome =
-      get_from_server(session, client::with_parameters("/api/v1/auth/refused", *range));
-  if (!outcome.data) return outcome.exit_code;
-  const std::vector<std::string> rows = listed(outcome, "refused");
-  if (rows.empty()) session.console.hint("nobody was refused in that time");
-  return print_rows(session, rows);
+  const auto range = TRY(or_failure(session, remote_range(session)));
+  const ServerReply outcome =
+      TRY(get_from_server(session, client::with_parameters("/api/v1/auth/refused", range)));
+  const std::vector<std::string> rows = json_items(outcome.data, "refused");
+  return print_list(session, rows, "nobody was refused in that time");
 }
 
 int status(const Session& session, const std::string& /*operand*/) {
-  const CallOutcome outcome = get_from_server(session, "/api/v1/auth/status");
-  return outcome.data ? print_object(session, *outcome.data) : outcome.exit_code;
+  return print_object(session, TRY(get_from_server(session, "/api/v1/auth/status")).data);
 }
 
 int set_key_mode(const Session& session, const std::string& mode) {
   std::string body;
   event::JsonWriter(body).begin_object().member("mode", mode).end_object();
-  const CallOutcome outcome = ask_server(session, "PUT", "/api/v1/auth/mode", body);
-  if (!outcome.data) return outcome.exit_code;
+  TRY(ask_server(session, "PUT", "/api/v1/auth/mode", body));
   if (mode == "enforce")
     session.console.note("keys are enforced on every node");
   else
@@ -418,10 +391,7 @@ int run_keys_command(const Session& session) {
         "keys " + words.front() + " takes " +
             std::string(action.operand.empty() ? "nothing more" : action.operand));
   }
-  const auto nearest = base::suggest(words.front(), names);
-  return wrong_arguments(session, kKeysCommand,
-                         "keys has no action '" + words.front() + "'" +
-                             (nearest ? ": did you mean " + *nearest + "?" : ""));
+  return unknown_action(session, kKeysCommand, "keys has no action", words.front(), names);
 }
 
 }  // namespace
@@ -435,7 +405,6 @@ const Command kKeysCommand = {
         "WHO|tokens|create-token TEXT|revoke-token ID",
     .summary = "manage API keys, sessions and personal tokens",
     .declare_flags = declare_keys_flags,
-    .run = run_keys_command,
-    .reads_settings = true};
+    .run = run_keys_command};
 
 }  // namespace lynxdb::cli

@@ -19,39 +19,38 @@ void declare_last_flags(FlagSet& flags, Arguments& arguments) {
 }
 
 int run_last_command(const Session& given) {
-  if (!given.arguments.positionals.empty())
-    return wrong_arguments(given, kLastCommand, "last takes no arguments");
-  Result<LastQuery> last = remembered_query();
-  if (!last.has_value()) return command_error(given, last.error());
+  const auto [text, earlier] = TRY(or_command_error(given, remembered_query()));
   Session session = given;
   Arguments& arguments = session.arguments;
   // The query is that of a server or of files, whatever standard input is now.
   session.streams.input = InputKind::kNone;
   if (!arguments.server && !arguments.profile) {
-    arguments.files = last->files;
-    arguments.server = last->server;
-    arguments.profile = last->profile;
-    arguments.source = last->source;
-    arguments.sourcetype = last->sourcetype;
-    arguments.encoding = last->encoding;
-    arguments.time_fields = last->time_fields;
-    arguments.lines = last->lines;
+    arguments.files = earlier.files;
+    arguments.server = earlier.server;
+    arguments.profile = earlier.profile;
+    arguments.source = earlier.source;
+    arguments.sourcetype = earlier.sourcetype;
+    arguments.encoding = earlier.encoding;
+    arguments.time_fields = earlier.time_fields;
+    arguments.lines = earlier.lines;
   }
-  if (!arguments.zone) arguments.zone = last->zone;
-  if (!arguments.index) arguments.index = last->index;
-  if (!arguments.dialect) arguments.dialect = last->dialect;
+  if (!arguments.zone) arguments.zone = earlier.zone;
+  if (!arguments.index) arguments.index = earlier.index;
+  if (!arguments.dialect) arguments.dialect = earlier.dialect;
   if (!arguments.since && !arguments.from && !arguments.to) {
-    arguments.since = last->since;
-    arguments.from = last->from;
-    arguments.to = last->to;
+    arguments.since = earlier.since;
+    arguments.from = earlier.from;
+    arguments.to = earlier.to;
   }
-  session.console.detail("query: " + last->text);
-  return run_query(session, last->text);
+  session.console.detail("query: " + text);
+  return run_query(session, text);
 }
 
 }  // namespace
 
-const Command kLastCommand = {"last",           "",  "", "rerun the last query", declare_last_flags,
-                              run_last_command, true};
+const Command kLastCommand = {.name = "last",
+                              .summary = "rerun the last query",
+                              .declare_flags = declare_last_flags,
+                              .run = run_last_command};
 
 }  // namespace lynxdb::cli

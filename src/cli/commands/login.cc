@@ -195,8 +195,7 @@ int run_with_logins(const Session& session) {
     return wrong_arguments(
         session, Own,
         std::string(Own.name) + " takes no arguments: name the server with --server URL");
-  const Result<int> code = Action(session);
-  return code ? *code : report_failure(session.console, code.error());
+  return TRY(or_failure(session, Action(session)));
 }
 
 void declare_login_flags(FlagSet& flags, Arguments& arguments) {
@@ -212,19 +211,15 @@ void declare_logout_flags(FlagSet& flags, Arguments& arguments) {
 
 }  // namespace
 
-const Command kLoginCommand = {"login",
-                               "",
-                               "",
-                               "sign in, or save an API key, for later commands",
-                               declare_login_flags,
-                               run_with_logins<kLoginCommand, log_in>,
-                               true};
-const Command kLogoutCommand = {"logout",
-                                "",
-                                "",
-                                "sign out, or remove a saved API key",
-                                declare_logout_flags,
-                                run_with_logins<kLogoutCommand, log_out>,
-                                true};
+const Command kLoginCommand = {.name = "login",
+                               .summary = "sign in, or save an API key, for later commands",
+                               .declare_flags = declare_login_flags,
+                               .run = run_with_logins<kLoginCommand, log_in>,
+                               .checks_arguments = true};
+const Command kLogoutCommand = {.name = "logout",
+                                .summary = "sign out, or remove a saved API key",
+                                .declare_flags = declare_logout_flags,
+                                .run = run_with_logins<kLogoutCommand, log_out>,
+                                .checks_arguments = true};
 
 }  // namespace lynxdb::cli

@@ -51,22 +51,16 @@ std::string lookup_rows_text(const std::string& table) {
 }
 
 int list_lookups(const Session& session) {
-  const CallOutcome outcome = get_from_server(
-      session, fmt::format("/api/v1/lookups?all={}", session.arguments.own<LookupsFlags>().all));
-  if (!outcome.data) return outcome.exit_code;
-  const auto rows = json_items(*outcome.data, "lookups");
-  if (rows.empty())
-    session.console.hint("no lookup tables yet; add one with lynxdb lookups put FILE");
-  return print_rows(session, rows);
+  const ServerReply outcome = TRY(get_from_server(
+      session, fmt::format("/api/v1/lookups?all={}", session.arguments.own<LookupsFlags>().all)));
+  const auto rows = json_items(outcome.data, "lookups");
+  return print_list(session, rows, "no lookup tables yet; add one with lynxdb lookups put FILE");
 }
 
 // Gives the exit code of a refusal, which it has reported.
 Result<int> get_lookup(const Session& session, const std::string& name) {
   const std::unique_ptr<output::ByteSink> sink = TRY(open_csv_output(session));
-  client::Request request;
-  request.method = "GET";
-  request.path = lookup_path(session, name);
-  request.compressed_answer = false;
+  client::Request request{.path = lookup_path(session, name), .compressed_answer = false};
   client::HttpClient client(TRY(client_options(session)));
   const auto response =
       client.send(request, [&](std::string_view bytes) { return sink->write(bytes); });
@@ -97,12 +91,12 @@ Result<int> put_lookup(const Session& session, const std::string& name, const st
   const input::Encoding named = TRY(input_encoding(arguments));
   const std::string csv = table_in_utf8(
       session, TRY(lookups::read_table_file(file, kUploadBytesMax, query::Cancellation())), named);
-  client::Request request;
-  request.method = "PUT";
-  request.path = lookup_path(session, name,
-                             fmt::format("shared={}&dry_run={}", own.shared, arguments.dry_run));
-  request.headers = {{"Content-Type", "text/csv"}};
-  request.body = csv;
+  client::Request request{
+      .method = "PUT",
+      .path = lookup_path(session, name,
+                          fmt::format("shared={}&dry_run={}", own.shared, arguments.dry_run)),
+      .headers = {{"Content-Type", "text/csv"}},
+      .body = csv};
   const client::Response response =
       TRY(client::HttpClient(TRY(client_options(session))).send(request));
   if (!response.ok())
@@ -117,38 +111,36 @@ Result<int> put_lookup(const Session& session, const std::string& name, const st
       fmt::format("{} {} in '{}'{}{}.\n", arguments.dry_run ? "Would store" : "Stored",
                   lookup_rows_text(after), json_string_member(after, "name"), team_suffix(after),
                   before == "null" ? "" : ", replacing " + lookup_rows_text(before));
-  return print_data(session.console, text) ? kExitOk : kExitFailure;
+  return print_text(session, text);
 }
 
 int delete_lookup(const Session& session, const std::string& name) {
   const Arguments& arguments = session.arguments;
-  CallOutcome outcome = ask_server(session, "DELETE", lookup_path(session, name, "dry_run=true"));
-  if (!outcome.data) return outcome.exit_code;
+  ServerReply outcome =
+      TRY(ask_server(session, "DELETE", lookup_path(session, name, "dry_run=true")));
   const std::string what = fmt::format(
-      "'{}' ({})", name, lookup_rows_text(json_member(*outcome.data, "before").value_or("{}")));
+      "'{}' ({})", name, lookup_rows_text(json_member(outcome.data, "before").value_or("{}")));
   if (!arguments.dry_run) {
     if (!arguments.yes && !session.console.confirm("Delete " + what + "?")) return kExitFailure;
-    outcome = ask_server(session, "DELETE", lookup_path(session, name));
-    if (!outcome.data) return outcome.exit_code;
+    outcome = TRY(ask_server(session, "DELETE", lookup_path(session, name)));
   }
-  if (arguments.format) return print_object(session, *outcome.data);
+  if (arguments.format) return print_object(session, outcome.data);
   const std::string text = (arguments.dry_run ? "Would delete " : "Deleted ") + what + ".\n";
-  return print_data(session.console, text) ? kExitOk : kExitFailure;
+  return print_text(session, text);
 }
 
 int run_lookups_command(const Session& session) {
   const std::vector<std::string>& words = session.arguments.positionals;
   const std::string action = words.empty() ? "list" : words[0];
-  const auto reported = [&](const Result<int>& code) {
-    return code ? *code : report_failure(session.console, code.error());
-  };
   if (action == "list" && words.size() <= 1) return list_lookups(session);
-  if (action == "get" && words.size() == 2) return reported(get_lookup(session, words[1]));
+  if (action == "get" && words.size() == 2)
+    return TRY(or_failure(session, get_lookup(session, words[1])));
   if (action == "delete" && words.size() == 2) return delete_lookup(session, words[1]);
   if (action == "put" && words.size() == 3)
-    return reported(put_lookup(session, words[1], words[2]));
+    return TRY(or_failure(session, put_lookup(session, words[1], words[2])));
   if (action == "put" && words.size() == 2 && words[1] != "-")
-    return reported(put_lookup(session, std::filesystem::path(words[1]).filename(), words[1]));
+    return TRY(or_failure(
+        session, put_lookup(session, std::filesystem::path(words[1]).filename(), words[1])));
   const bool is_known =
       action == "list" || action == "get" || action == "put" || action == "delete";
   return wrong_arguments(
@@ -160,11 +152,9 @@ int run_lookups_command(const Session& session) {
 
 const Command kLookupsCommand = {
     .name = "lookups",
-    .alias = "",
     .arguments = "[list | get NAME | put [NAME] FILE | delete NAME]",
     .summary = "list, download, upload or delete a server's lookup tables",
     .declare_flags = declare_lookups_flags,
-    .run = run_lookups_command,
-    .reads_settings = true};
+    .run = run_lookups_command};
 
 }  // namespace lynxdb::cli

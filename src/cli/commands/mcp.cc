@@ -138,14 +138,11 @@ class McpBridge {
 };
 
 int run_mcp(const Session& session) {
-  if (!session.arguments.positionals.empty())
-    return wrong_arguments(session, kMcpCommand, "mcp takes no arguments");
   if (!session.arguments.own<McpFlags>().stdio)
     return usage_error(session, "mcp needs --stdio",
                        "for HTTP, connect the assistant to SERVER/mcp");
-  Result<client::HttpClient::Options> options = client_options(session);
-  if (!options) return usage_error(session, options.error());
-  McpBridge bridge(session.console, *std::move(options));
+  client::HttpClient::Options options = TRY(or_usage_error(session, client_options(session)));
+  McpBridge bridge(session.console, std::move(options));
   while (const std::optional<std::string> line = read_mcp_line())
     if (line->find_first_not_of(" \t\r") != std::string::npos) bridge.receive(*line);
   return kExitOk;
@@ -160,11 +157,8 @@ void declare_mcp_flags(FlagSet& flags, Arguments& arguments) {
 
 const Command kMcpCommand = {
     .name = "mcp",
-    .alias = "",
-    .arguments = "",
     .summary = "give AI assistants read-only tools (Model Context Protocol)",
     .declare_flags = declare_mcp_flags,
-    .run = run_mcp,
-    .reads_settings = true};
+    .run = run_mcp};
 
 }  // namespace lynxdb::cli

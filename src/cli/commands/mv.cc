@@ -41,50 +41,43 @@ std::string mv_path(const Session& session) {
 }
 
 std::string mv_list_row(const std::string& view) {
-  std::string row;
-  event::JsonWriter out(row);
-  out.begin_object();
+  event::JsonObject out;
   for (const char* name : {"name", "status", "version", "retention", "rows", "storage_bytes",
                            "lag_ms", "shared", "overflow_events", "query", "error"})
     out.name(name).raw(json_member(view, name).value_or("null"));
-  out.end_object();
-  return row;
+  return out.finish();
 }
 
 int mv_list(const Session& session) {
-  const CallOutcome outcome = get_from_server(session, kViewsPath);
-  if (!outcome.data) return outcome.exit_code;
-  auto rows = json_items(*outcome.data, "views");
+  const ServerReply outcome = TRY(get_from_server(session, kViewsPath));
+  auto rows = json_items(outcome.data, "views");
   if (rows.empty()) session.console.hint("no views yet; add one with lynxdb mv create NAME QUERY");
   std::ranges::transform(rows, rows.begin(), mv_list_row);
   return print_rows(session, rows);
 }
 
 int mv_status(const Session& session) {
-  const CallOutcome outcome = get_from_server(session, mv_path(session));
-  if (!outcome.data) return outcome.exit_code;
+  const ServerReply outcome = TRY(get_from_server(session, mv_path(session)));
   const auto options = writer_options(session);
   if (!options || options->format != output::OutputFormat::kTable)
-    return print_object(session, *outcome.data);
+    return print_object(session, outcome.data);
   // As one row, it would have some 30 columns.
-  return print_data(session.console, json_outline(*outcome.data)) ? kExitOk : kExitFailure;
+  return print_text(session, json_outline(outcome.data));
 }
 
 int mv_create(const Session& session) {
   const Arguments& arguments = session.arguments;
   const auto& own = arguments.own<MvFlags>();
-  std::string body;
-  event::JsonWriter out(body);
-  out.begin_object().member("name", arguments.positionals[1]).member("q", arguments.positionals[2]);
+  event::JsonObject out;
+  out.member("name", arguments.positionals[1]).member("q", arguments.positionals[2]);
   if (own.retention) out.member("retention", *own.retention);
   if (own.max_groups) {
     const std::optional<event::ValueView> number = event::parse_number(*own.max_groups);
     if (!number) return wrong_arguments(session, kMvCommand, "--max-groups must be a number");
     out.member("max_groups", *number);
   }
-  out.end_object();
   return preview_and_commit(session, "POST", fmt::format("{}?force={}", kViewsPath, own.force),
-                            body);
+                            out.finish());
 }
 
 int mv_drop(const Session& session) {
@@ -104,11 +97,10 @@ int mv_switch(const Session& session) {
 }
 
 int mv_pending(const Session& session) {
-  const CallOutcome outcome = get_from_server(session, fmt::format("{}?pending=true", kViewsPath));
-  if (!outcome.data) return outcome.exit_code;
-  const auto rows = json_items(*outcome.data, "views");
-  if (rows.empty()) session.console.hint("no history of a dropped or shrunk view is kept");
-  return print_rows(session, rows);
+  const ServerReply outcome =
+      TRY(get_from_server(session, fmt::format("{}?pending=true", kViewsPath)));
+  const auto rows = json_items(outcome.data, "views");
+  return print_list(session, rows, "no history of a dropped or shrunk view is kept");
 }
 
 int mv_change_grace(const Session& session) {
@@ -117,10 +109,9 @@ int mv_change_grace(const Session& session) {
 }
 
 int mv_backfill(const Session& session) {
-  const CallOutcome outcome = ask_server(session, "POST", mv_path(session) + "/backfill");
-  if (!outcome.data) return outcome.exit_code;
+  const ServerReply outcome = TRY(ask_server(session, "POST", mv_path(session) + "/backfill"));
   session.console.note("to follow it, run: lynxdb mv status " + session.arguments.positionals[1]);
-  return print_object(session, *outcome.data);
+  return print_object(session, outcome.data);
 }
 
 struct MvAction {
@@ -160,13 +151,11 @@ int run_mv_command(const Session& session) {
 
 const Command kMvCommand = {
     .name = "mv",
-    .alias = "",
     .arguments =
         "[list|pending | create NAME QUERY | "
         "status|drop|undrop|skip-grace|pause|resume|backfill|share|unshare NAME]",
     .summary = "create, list or change a server's materialised views",
     .declare_flags = declare_mv_flags,
-    .run = run_mv_command,
-    .reads_settings = true};
+    .run = run_mv_command};
 
 }  // namespace lynxdb::cli

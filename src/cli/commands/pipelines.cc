@@ -15,7 +15,6 @@
 #include "ingest/pipelines/preview.h"
 #include "platform/base/json.h"
 #include "query/engine/engine.h"
-#include "query/output/terminal_text.h"
 #include "services/catalog/kinds/pipeline.h"
 
 namespace lynxdb::cli {
@@ -28,13 +27,12 @@ struct PipelinesFlags {
 };
 
 int list_pipelines(const Session& session) {
-  const CallOutcome answer = get_from_server(session, "/api/v1/pipelines");
-  if (!answer.data) return answer.exit_code;
-  const auto steps = json_items(*answer.data, "steps");
+  const ServerReply answer = TRY(get_from_server(session, "/api/v1/pipelines"));
+  const auto steps = json_items(answer.data, "steps");
   const int code = print_rows(session, steps);
   if (steps.empty())
     session.console.hint("no pipelines are defined; add one with lynxdb apply FILE");
-  for (const std::string& problem : json_items(*answer.data, "problems"))
+  for (const std::string& problem : json_items(answer.data, "problems"))
     session.console.print("warning: " + base::Json(problem).text());
   if (const auto nodes = json_member(answer.meta, "silent_nodes").value_or("[]"); nodes != "[]")
     session.console.print("warning: the counts are incomplete; no report from the nodes " + nodes);
@@ -43,10 +41,7 @@ int list_pipelines(const Session& session) {
 
 // Line breaks and terminal escapes in an event stay visible text.
 std::string preview_line_text(const event::EventBatch& batch, std::size_t row) {
-  std::string line;
-  output::append_visible_text(pipelines::field_value(batch, event::kRaw, row).as_string(), "\t",
-                              line);
-  return line;
+  return visible_text(pipelines::field_value(batch, event::kRaw, row).as_string(), "\t");
 }
 
 std::string preview_text(const pipelines::EventPreview& event, std::uint64_t number) {
@@ -207,11 +202,9 @@ void declare_pipelines_flags(FlagSet& flags, Arguments& arguments) {
 
 const Command kPipelinesCommand = {
     .name = "pipelines",
-    .alias = "",
     .arguments = "[test FILE [LOG...]]",
     .summary = "show what ingest pipelines have done, or test them on a log file",
     .declare_flags = declare_pipelines_flags,
-    .run = run_pipelines,
-    .reads_settings = true};
+    .run = run_pipelines};
 
 }  // namespace lynxdb::cli

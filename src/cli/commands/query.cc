@@ -52,13 +52,12 @@ int run_query_command(const Session& session) {
 
 }  // namespace
 
-const Command kQueryCommand = {"query",
-                               "q",
-                               "QUERY [FILE...]",
-                               "query a server, files or standard input",
-                               declare_query_command_flags,
-                               run_query_command,
-                               true,
-                               1};
+const Command kQueryCommand = {.name = "query",
+                               .alias = "q",
+                               .arguments = "QUERY [FILE...]",
+                               .summary = "query a server, files or standard input",
+                               .declare_flags = declare_query_command_flags,
+                               .run = run_query_command,
+                               .words_before_files = 1};
 
 }  // namespace lynxdb::cli

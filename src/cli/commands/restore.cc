@@ -134,10 +134,9 @@ int finish_restore(const Session& session) {
       own.accept_loss || arguments.dry_run)
     return wrong_arguments(session, kRestoreCommand,
                            "--finish takes no location or other restore flags");
-  const CallOutcome outcome = ask_server(session, "POST", "/api/v1/restore/finish");
-  if (!outcome.data) return outcome.exit_code;
+  const ServerReply outcome = TRY(ask_server(session, "POST", "/api/v1/restore/finish"));
   session.console.note(
-      json_member(*outcome.data, "was_paused") == "true"
+      json_member(outcome.data, "was_paused") == "true"
           ? "alerts are sent and retention applies again; `lynxdb status` shows what will be "
             "deleted after the grace period. Dropped indexes get no new grace period"
           : "this server has no unfinished restore");
@@ -177,11 +176,9 @@ void declare_restore_flags(FlagSet& flags, Arguments& arguments) {
 }  // namespace
 
 const Command kRestoreCommand = {.name = "restore",
-                                 .alias = "",
                                  .arguments = "[LOCATION]",
                                  .summary = "copy a backup into a new server or cluster",
                                  .declare_flags = declare_restore_flags,
-                                 .run = run_restore,
-                                 .reads_settings = true};
+                                 .run = run_restore};
 
 }  // namespace lynxdb::cli

@@ -13,13 +13,6 @@
 namespace lynxdb::cli {
 namespace {
 
-void declare_sample_flags(FlagSet& flags, Arguments& arguments) {
-  declare_input_flags(flags, arguments);
-  flags.value("--source", "LABEL", arguments.source, "set _source on every event");
-  declare_run_flags(flags, arguments);
-  declare_index_flag(flags, arguments);
-}
-
 // What `head` takes.
 constexpr std::uint64_t kCountMax = std::numeric_limits<std::int64_t>::max();
 
@@ -50,13 +43,11 @@ int run_sample_command(const Session& session) {
 
 }  // namespace
 
-const Command kSampleCommand = {"sample",
-                                "",
-                                "[N] [FILTER [FILE...]]",
-                                "show the newest N events (default 5)",
-                                declare_sample_flags,
-                                run_sample_command,
-                                true,
-                                2};
+const Command kSampleCommand = {.name = "sample",
+                                .arguments = "[N] [FILTER [FILE...]]",
+                                .summary = "show the newest N events (default 5)",
+                                .declare_flags = declare_filter_flags,
+                                .run = run_sample_command,
+                                .words_before_files = 2};
 
 }  // namespace lynxdb::cli

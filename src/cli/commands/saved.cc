@@ -73,9 +73,7 @@ std::string search_path(const Session& session, const std::string& name,
 
 // What fits on a terminal.
 std::string short_search(const std::string& search) {
-  std::string row;
-  event::JsonWriter out(row);
-  out.begin_object();
+  event::JsonObject out;
   for (const char* name : {"name", "q", "from", "to"})
     out.member(name, json_string_member(search, name));
   for (const char* name : {"team", "author", "shared", "schedule", "tz"})
@@ -83,14 +81,12 @@ std::string short_search(const std::string& search) {
   const std::string runs = json_member(search, "runs").value_or("{}");
   for (const char* name : {"next", "last", "problem"})
     if (const auto value = json_member(runs, name)) out.name(name).raw(*value);
-  out.end_object();
-  return row;
+  return out.finish();
 }
 
 int list(const Session& session) {
-  const CallOutcome found = get_from_server(session, "/api/v1/queries");
-  if (!found.data) return found.exit_code;
-  std::vector<std::string> rows = json_items(*found.data, "queries");
+  const ServerReply found = TRY(get_from_server(session, "/api/v1/queries"));
+  std::vector<std::string> rows = json_items(found.data, "queries");
   if (rows.empty()) session.console.hint("no saved searches: lynxdb save NAME QUERY");
   if (session.streams.output_is_terminal && !session.arguments.format)
     std::ranges::transform(rows, rows.begin(), short_search);
@@ -107,18 +103,16 @@ int create(const Session& session, const Command& command, Operands words) {
   // It stays relative: 15m is -15m.
   if (arguments.since && !event::try_time_expression(from, 0) && event::parse_since(from, 0))
     from.insert(0, "-");
-  std::string body;
-  event::JsonWriter out(body);
-  out.begin_object().member("name", words[0]).member("q", words[1]);
+  event::JsonObject out;
+  out.member("name", words[0]).member("q", words[1]);
   if (arguments.dialect) out.member("dialect", *arguments.dialect);
   write_schedule(arguments, arguments.own<SavedFlags>().schedule, out);
-  out.member("from", from).member("to", arguments.to.value_or("")).end_object();
-  const CallOutcome made =
-      ask_server(session, "POST", for_team(session, "/api/v1/queries"), body, words[1]);
-  if (!made.data) return made.exit_code;
-  session.console.note("saved '" + words[0] + "'" + team_suffix(*made.data) +
-                       next_run_suffix(*made.data));
-  return arguments.format ? print_object(session, *made.data) : kExitOk;
+  out.member("from", from).member("to", arguments.to.value_or(""));
+  const ServerReply made = TRY(
+      ask_server(session, "POST", for_team(session, "/api/v1/queries"), out.finish(), words[1]));
+  session.console.note("saved '" + words[0] + "'" + team_suffix(made.data) +
+                       next_run_suffix(made.data));
+  return arguments.format ? print_object(session, made.data) : kExitOk;
 }
 
 bool is_confirmed(const Session& session, const std::string& name) {
@@ -129,48 +123,41 @@ bool is_confirmed(const Session& session, const std::string& name) {
 int remove(const Session& session, Operands words) {
   if (words.size() != 1) return wrong_arguments(session, kSavedCommand, "give one name");
   if (!is_confirmed(session, words[0])) return kExitFailure;
-  const CallOutcome deleted = ask_server(session, "DELETE", search_path(session, words[0]));
-  if (deleted.data) session.console.note("deleted '" + words[0] + "'");
-  return deleted.exit_code;
+  TRY(ask_server(session, "DELETE", search_path(session, words[0])));
+  session.console.note("deleted '" + words[0] + "'");
+  return kExitOk;
 }
 
 int share(const Session& session, Operands words, bool is_shared) {
   if (words.size() != 1) return wrong_arguments(session, kSavedCommand, "give one name");
-  const CallOutcome changed =
-      ask_server(session, is_shared ? "POST" : "DELETE", search_path(session, words[0], "/share"));
-  if (changed.data)
-    session.console.note("'" + words[0] + (is_shared ? "' is shared" : "' is not shared"));
-  return changed.exit_code;
+  TRY(ask_server(session, is_shared ? "POST" : "DELETE", search_path(session, words[0], "/share")));
+  session.console.note("'" + words[0] + (is_shared ? "' is shared" : "' is not shared"));
+  return kExitOk;
 }
 
 // An empty `cron` removes the schedule.
 int set_schedule(const Session& session, const std::string& name, const std::string& cron) {
-  const CallOutcome found = get_from_server(session, search_path(session, name));
-  if (!found.data) return found.exit_code;
-  std::string body;
-  event::JsonWriter out(body);
-  out.begin_object();
+  const ServerReply found = TRY(get_from_server(session, search_path(session, name)));
+  event::JsonObject out;
   for (const char* kept : {"q", "from", "to", "view", "dialect"})
-    if (const auto value = json_member(*found.data, kept)) out.name(kept).raw(*value);
+    if (const auto value = json_member(found.data, kept)) out.name(kept).raw(*value);
   write_schedule(session.arguments, cron, out);
-  out.end_object();
-  const CallOutcome saved = ask_server(session, "PUT", search_path(session, name), body);
-  if (!saved.data) return saved.exit_code;
+  const ServerReply saved =
+      TRY(ask_server(session, "PUT", search_path(session, name), out.finish()));
   session.console.note((cron.empty() ? "unscheduled '" : "scheduled '") + name + "'" +
-                       next_run_suffix(*saved.data));
-  return session.arguments.format ? print_object(session, *saved.data) : kExitOk;
+                       next_run_suffix(saved.data));
+  return session.arguments.format ? print_object(session, saved.data) : kExitOk;
 }
 
 int trigger(const Session& session, const std::string& name) {
-  const CallOutcome begun = ask_server(session, "POST", search_path(session, name, "/trigger"));
-  if (begun.data) session.console.note("started '" + name + "'; lynxdb saved shows how it ends");
-  return begun.exit_code;
+  TRY(ask_server(session, "POST", search_path(session, name, "/trigger")));
+  session.console.note("started '" + name + "'; lynxdb saved shows how it ends");
+  return kExitOk;
 }
 
 int run_saved(const Session& given, const Command& command, Operands words) {
   if (words.size() != 1) return wrong_arguments(given, command, "give one name");
-  const CallOutcome found = get_from_server(given, search_path(given, words[0]));
-  if (!found.data) return found.exit_code;
+  const ServerReply found = TRY(get_from_server(given, search_path(given, words[0])));
   Session session = given;
   Arguments& arguments = session.arguments;
   if (arguments.files.empty()) {
@@ -179,26 +166,26 @@ int run_saved(const Session& given, const Command& command, Operands words) {
     arguments.server.reset();
     arguments.profile.reset();
   }
-  if (std::string zone = json_string_member(*found.data, "tz"); !zone.empty() && !arguments.zone)
+  if (std::string zone = json_string_member(found.data, "tz"); !zone.empty() && !arguments.zone)
     arguments.zone = std::move(zone);
   if (!arguments.since && !arguments.from && !arguments.to) {
     for (const auto& [name, time] : {std::pair("from", &arguments.from), {"to", &arguments.to}})
-      if (std::string text = json_string_member(*found.data, name); !text.empty())
+      if (std::string text = json_string_member(found.data, name); !text.empty())
         *time = std::move(text);
   }
-  if (std::string dialect = json_string_member(*found.data, "dialect");
+  if (std::string dialect = json_string_member(found.data, "dialect");
       !dialect.empty() && !arguments.dialect)
     arguments.dialect = std::move(dialect);
-  const std::string text = json_string_member(*found.data, "q");
+  const std::string text = json_string_member(found.data, "q");
   session.console.detail("query: " + text);
   // A server decides for itself. On files, outputlookup would write with the user's own rights.
   const bool allows_writes =
-      arguments.files.empty() || arguments.yes || json_member(*found.data, "trusted") != "false";
+      arguments.files.empty() || arguments.yes || json_member(found.data, "trusted") != "false";
   if (!allows_writes)
     session.console.detail("someone else saved this search, so it writes files only with --yes");
   return run_query(
       session, text,
-      {.allows_writes = allows_writes, .saved_search_id = json_string_member(*found.data, "id")});
+      {.allows_writes = allows_writes, .saved_search_id = json_string_member(found.data, "id")});
 }
 
 int saved(const Session& session) {
@@ -228,16 +215,21 @@ int run_saved_command(const Session& session) {
 }  // namespace
 
 const Command kSavedCommand = {
-    "saved",
-    "",
-    "[create NAME QUERY|schedule NAME CRON|{delete,run,share,unshare,unschedule,trigger} NAME]",
-    "list and manage saved searches",
-    declare_saved_flags,
-    saved,
-    true};
-const Command kSaveCommand = {
-    "save", "", "NAME QUERY", "save a search on a server", declare_save_flags, save, true};
-const Command kRunCommand = {
-    "run", "", "NAME", "run a saved search", declare_run_saved_flags, run_saved_command, true};
+    .name = "saved",
+    .arguments =
+        "[create NAME QUERY|schedule NAME CRON|{delete,run,share,unshare,unschedule,trigger} NAME]",
+    .summary = "list and manage saved searches",
+    .declare_flags = declare_saved_flags,
+    .run = saved};
+const Command kSaveCommand = {.name = "save",
+                              .arguments = "NAME QUERY",
+                              .summary = "save a search on a server",
+                              .declare_flags = declare_save_flags,
+                              .run = save};
+const Command kRunCommand = {.name = "run",
+                             .arguments = "NAME",
+                             .summary = "run a saved search",
+                             .declare_flags = declare_run_saved_flags,
+                             .run = run_saved_command};
 
 }  // namespace lynxdb::cli

@@ -239,50 +239,47 @@ std::chrono::milliseconds release_freed_memory(std::uint64_t limit_bytes) {
 }
 
 int run_server_command(const Session& session) {
-  if (!session.arguments.positionals.empty())
-    return wrong_arguments(session, kServerCommand, "server takes no arguments");
-  Result<config::Settings> settings = with_flags(session.settings, session.arguments);
-  if (!settings) return usage_error(session, settings.error());
-  const auto config = config::make_server_config(*settings, config::this_machine());
-  if (!config) return usage_error(session, config.error());
+  config::Settings settings =
+      TRY(or_usage_error(session, with_flags(session.settings, session.arguments)));
+  const auto config =
+      TRY(or_usage_error(session, config::make_server_config(settings, config::this_machine())));
   const auto& own = session.arguments.own<ServerFlags>();
-  const Result<std::string> initial_key = initial_root_key(*settings);
-  if (!initial_key) return usage_error(session, initial_key.error());
+  const std::string initial_key = TRY(or_usage_error(session, initial_root_key(settings)));
   const Signals signals;
-  save_crashes_in(config->data_dir);
+  save_crashes_in(config.data_dir);
   raise_file_limit();
   base::PeriodicThread releaser;
-  releaser.start(std::bind_front(release_freed_memory, config->memory_bytes));
-  ServerLog log(config->log_level, config->log_format);
-  for (const std::string& warning : settings->warnings()) log.write(LogLevel::kWarn, warning);
+  releaser.start(std::bind_front(release_freed_memory, config.memory_bytes));
+  ServerLog log(config.log_level, config.log_format);
+  for (const std::string& warning : settings.warnings()) log.write(LogLevel::kWarn, warning);
   const auth::RootKeyOptions root_key{
       .wants_another = own.new_root_key,
-      .initial_token = *initial_key,
+      .initial_token = initial_key,
       .tell = [&](std::string_view token) {
-        if (token != *initial_key) return tell_root_key(token, *config, log);
+        if (token != initial_key) return tell_root_key(token, config, log);
         log.write(LogLevel::kInfo, "the root key was created from auth.initial_root_key");
       }};
-  auto instance = node::Instance::start(*config,
+  auto instance = node::Instance::start(config,
                                         {.version = std::string(build_info().version),
                                          .accept_log_damage = own.accept_log_damage,
                                          .dropped_segments = own.dropped_segments,
                                          .root_key = root_key,
                                          .must_stop = Signals::has_stop},
-                                        keeping_refusals(config->data_dir, log));
+                                        keeping_refusals(config.data_dir, log));
   if (!instance && instance.error().code == ErrorCode::kCancelled) {
     log.write(LogLevel::kInfo, instance.error().message);
     return kExitOk;
   }
   if (!instance) {
     session.console.error(instance.error());
-    keep_refusal(config->data_dir, instance.error().message + "; " + instance.error().suggestion,
+    keep_refusal(config.data_dir, instance.error().message + "; " + instance.error().suggestion,
                  log);
     return instance.error().code == ErrorCode::kInvalidArgument ? kExitUsage : kExitFailure;
   }
-  if (const auto cleared = node::clear_refusal(io::posix(), config->data_dir); !cleared)
+  if (const auto cleared = node::clear_refusal(io::posix(), config.data_dir); !cleared)
     log.write(LogLevel::kWarn, cleared.error().message);
-  announce(session, *settings, *config, **instance);
-  const int code = Running(session, *settings, log, **instance).until_stopped(signals);
+  announce(session, settings, config, **instance);
+  const int code = Running(session, settings, log, **instance).until_stopped(signals);
   // The thread that waits for a second signal must not outlive what it uses.
   instance->reset();
   ::_exit(code);
@@ -291,11 +288,8 @@ int run_server_command(const Session& session) {
 }  // namespace
 
 const Command kServerCommand = {.name = "server",
-                                .alias = "",
-                                .arguments = "",
                                 .summary = "start a server or a cluster node",
                                 .declare_flags = declare_server_flags,
-                                .run = run_server_command,
-                                .reads_settings = true};
+                                .run = run_server_command};
 
 }  // namespace lynxdb::cli

@@ -127,15 +127,16 @@ int run_shell_command(const Session& given) {
   if (std::ranges::find(files, "-") != files.end())
     return wrong_arguments(given, kShellCommand, "standard input is already used to read queries");
   session.streams.input = InputKind::kNone;
-  KnownFields fields = find_fields(session);
-  if (fields.exit_code != kExitOk) return fields.exit_code;
-  return Shell(std::move(session), std::move(fields.names)).run();
+  std::vector<std::string> fields = TRY(find_fields(session));
+  return Shell(std::move(session), std::move(fields)).run();
 }
 
 }  // namespace
 
-const Command kShellCommand = {
-    "shell",           "",  "[FILE...]", "start an interactive query shell", declare_shell_flags,
-    run_shell_command, true};
+const Command kShellCommand = {.name = "shell",
+                               .arguments = "[FILE...]",
+                               .summary = "start an interactive query shell",
+                               .declare_flags = declare_shell_flags,
+                               .run = run_shell_command};
 
 }  // namespace lynxdb::cli

@@ -41,9 +41,7 @@ std::string counted_member(std::string_view object, std::string_view name, std::
 std::string shipper_table_row(std::string_view shipper) {
   const std::string agent = json_string_member(shipper, "agent");
   const std::string events = counted_member(shipper, "refused_events", "event");
-  std::string row;
-  event::JsonWriter out(row);
-  out.begin_object();
+  event::JsonObject out;
   for (const char* name : {"protocol", "client"})
     out.member(name, json_string_member(shipper, name));
   out.member("agent", agent.substr(0, agent.find(" (")));
@@ -52,13 +50,13 @@ std::string shipper_table_row(std::string_view shipper) {
   out.name("events/s").raw(json_member(shipper, "events_per_second").value_or("0"));
   out.member("refused",
              events.empty() ? counted_member(shipper, "refused_requests", "request") : events);
-  out.member("last seen", last_seen_text(shipper)).end_object();
-  return row;
+  out.member("last seen", last_seen_text(shipper));
+  return out.finish();
 }
 
 std::string explain_refusals(std::string_view shipper) {
   std::string lines;
-  for (const std::string& refusal : json_elements(json_member(shipper, "refusals").value_or(""))) {
+  for (const std::string& refusal : json_items(shipper, "refusals")) {
     const std::string events = counted_member(refusal, "events", "event");
     lines += fmt::format(
         "  {} ({}, last {}): {}\n    fix: {}\n", json_string_member(refusal, "cause"),
@@ -90,7 +88,7 @@ int print_shipper_table(const Session& session, const std::vector<std::string>& 
     explanations += fmt::format("\n{} more with refusals; --format json shows them all\n",
                                 refused - kExplainedShippersMax);
   if (const int code = print_rows(session, rows); code != kExitOk) return code;
-  return print_data(session.console, explanations) ? kExitOk : kExitFailure;
+  return print_text(session, explanations);
 }
 
 void report_list_gaps(const Session& session, const std::string& meta, bool is_empty) {
@@ -110,23 +108,13 @@ void report_list_gaps(const Session& session, const std::string& meta, bool is_e
 
 int run_shippers(const Session& session) {
   const Arguments& arguments = session.arguments;
-  if (!arguments.positionals.empty())
-    return wrong_arguments(session, kShippersCommand, "shippers takes no arguments");
-  const CallOutcome list = get_from_server(session, arguments.own<ShippersFlags>().refused
-                                                        ? "/api/v1/shippers?refused=true"
-                                                        : "/api/v1/shippers");
-  if (!list.data) return list.exit_code;
-  const auto shippers = json_items(*list.data, "shippers");
+  const ServerReply list = TRY(get_from_server(session, arguments.own<ShippersFlags>().refused
+                                                            ? "/api/v1/shippers?refused=true"
+                                                            : "/api/v1/shippers"));
+  const auto shippers = json_items(list.data, "shippers");
   report_list_gaps(session, list.meta, shippers.empty());
-  const std::string format = arguments.format.value_or("auto");
-  if (format == "table" || (format == "auto" && session.streams.output_is_terminal))
-    return print_shipper_table(session, shippers);
-  if (format != "auto" && format != "json" && format != "ndjson")
-    return print_rows(session, shippers);
-  // print_rows() would turn the nested refusals into strings.
-  std::string lines;
-  for (const std::string& shipper : shippers) lines += shipper + "\n";
-  return print_data(session.console, lines) ? kExitOk : kExitFailure;
+  return shows_table(session) ? print_shipper_table(session, shippers)
+                              : print_nested_rows(session, shippers);
 }
 
 void declare_shippers_flags(FlagSet& flags, Arguments& arguments) {
@@ -139,11 +127,8 @@ void declare_shippers_flags(FlagSet& flags, Arguments& arguments) {
 
 const Command kShippersCommand = {
     .name = "shippers",
-    .alias = "",
-    .arguments = "",
     .summary = "show who is sending logs, and what was refused and why",
     .declare_flags = declare_shippers_flags,
-    .run = run_shippers,
-    .reads_settings = true};
+    .run = run_shippers};
 
 }  // namespace lynxdb::cli

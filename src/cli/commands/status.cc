@@ -14,19 +14,18 @@ void declare_status_flags(FlagSet& flags, Arguments& arguments) {
 }
 
 int run_status_command(const Session& session) {
-  if (!session.arguments.positionals.empty())
-    return wrong_arguments(session, kStatusCommand, "status takes no arguments");
-  const CallOutcome outcome = get_from_server(session, "/api/v1/status");
-  if (!outcome.data) return outcome.exit_code;
-  const int printed = print_status(session, *outcome.data);
+  const ServerReply outcome = TRY(get_from_server(session, "/api/v1/status"));
+  const int printed = print_status(session, outcome.data);
   if (printed != kExitOk) return printed;
-  return json_member(*outcome.data, "health") == "\"unhealthy\"" ? kExitFailure : kExitOk;
+  return json_member(outcome.data, "health") == "\"unhealthy\"" ? kExitFailure : kExitOk;
 }
 
 }  // namespace
 
-const Command kStatusCommand = {
-    "status",           "st", "", "show a server's health and storage use", declare_status_flags,
-    run_status_command, true};
+const Command kStatusCommand = {.name = "status",
+                                .alias = "st",
+                                .summary = "show a server's health and storage use",
+                                .declare_flags = declare_status_flags,
+                                .run = run_status_command};
 
 }  // namespace lynxdb::cli

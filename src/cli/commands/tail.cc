@@ -199,14 +199,16 @@ int run_tail_command(const Session& session) {
     session.console.hint("this follows a server; for a file: tail -f " + words.front() +
                          " | lynxdb 'QUERY'");
   const std::string everything = session.arguments.dialect == "logql" ? "" : "*";
-  const Result<int> code = follow(session, words.empty() ? everything : words.front());
-  return code ? *code : report_failure(session.console, code.error());
+  return TRY(or_failure(session, follow(session, words.empty() ? everything : words.front())));
 }
 
 }  // namespace
 
-const Command kTailCommand = {
-    "tail",           "t", "[QUERY]", "stream new events from a server", declare_tail_flags,
-    run_tail_command, true};
+const Command kTailCommand = {.name = "tail",
+                              .alias = "t",
+                              .arguments = "[QUERY]",
+                              .summary = "stream new events from a server",
+                              .declare_flags = declare_tail_flags,
+                              .run = run_tail_command};
 
 }  // namespace lynxdb::cli

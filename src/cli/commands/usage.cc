@@ -46,19 +46,6 @@ std::vector<std::string> usage_rows_for_people(const std::vector<std::string>& o
   return rows;
 }
 
-void warn_of_quotas(const Session& session, const std::vector<std::string>& quotas) {
-  for (const std::string& quota : quotas) {
-    const std::string state = json_string_member(quota, "state");
-    if (state == "ok") continue;
-    session.console.note(fmt::format(
-        "warning: the {} '{}' {}; see lynxdb usage --quotas", json_string_member(quota, "kind"),
-        json_string_member(quota, "name"),
-        state == "throttled"
-            ? "is over its ingest_rate"
-            : "has used " + json_member(quota, "percent").value_or("") + "% of its daily_bytes"));
-  }
-}
-
 Result<std::string> usage_path(const Session& session) {
   const Arguments& arguments = session.arguments;
   const auto& own = arguments.own<UsageFlags>();
@@ -93,23 +80,14 @@ std::string_view empty_usage_hint(const Arguments& arguments) {
 int run_usage(const Session& session) {
   const Arguments& arguments = session.arguments;
   const auto& own = arguments.own<UsageFlags>();
-  if (!arguments.positionals.empty())
-    return wrong_arguments(session, kUsageCommand, "usage takes no arguments");
   if (own.quotas && own.usage_by)
     return wrong_arguments(session, kUsageCommand, "--quotas and --by cannot be combined");
-  const Result<std::string> path = usage_path(session);
-  if (!path) return usage_error(session, path.error());
-  const CallOutcome answer = get_from_server(session, *path);
-  if (!answer.data) return answer.exit_code;
-  const auto list = [&](std::string_view name) { return json_items(*answer.data, name); };
-  const std::vector<std::string> rows = list(own.quotas ? "quotas" : "usage");
-  const std::string format = arguments.format.value_or("auto");
-  const bool is_table =
-      format == "table" || (format == "auto" && session.streams.output_is_terminal);
-  const int code = print_rows(
-      session, is_table
-                   ? usage_rows_for_people(rows, json_member(*answer.data, "total").value_or("{}"))
-                   : rows);
+  const std::string path = TRY(or_usage_error(session, usage_path(session)));
+  const ServerReply answer = TRY(get_from_server(session, path));
+  const std::vector<std::string> rows = json_items(answer.data, own.quotas ? "quotas" : "usage");
+  const std::string sums = json_member(answer.data, "total").value_or("{}");
+  const int code =
+      print_rows(session, shows_table(session) ? usage_rows_for_people(rows, sums) : rows);
   if (const auto nodes = json_member(answer.meta, "silent_nodes").value_or("[]"); nodes != "[]")
     session.console.print("warning: the usage is incomplete; no report from the nodes " + nodes);
   if (rows.empty()) session.console.hint(empty_usage_hint(arguments));
@@ -118,7 +96,10 @@ int run_usage(const Session& session) {
       std::strtoull(total.c_str(), nullptr, 10) > rows.size())
     session.console.hint(
         fmt::format("these are the largest {} of {}; --limit shows more", rows.size(), total));
-  warn_of_quotas(session, list("quotas"));
+  for (const base::Json& quota : base::Json(answer.data)["quotas"].items())
+    if (quota["state"].text() != "ok")
+      session.console.note("warning: " + status::quota_warning(quota) +
+                           "; see lynxdb usage --quotas");
   return code;
 }
 
@@ -141,11 +122,8 @@ void declare_usage_flags(FlagSet& flags, Arguments& arguments) {
 
 const Command kUsageCommand = {
     .name = "usage",
-    .alias = "",
-    .arguments = "",
     .summary = "show stored bytes by index, source, key or pattern, and quotas",
     .declare_flags = declare_usage_flags,
-    .run = run_usage,
-    .reads_settings = true};
+    .run = run_usage};
 
 }  // namespace lynxdb::cli

@@ -253,11 +253,9 @@ void declare_verify_flags(FlagSet& flags, Arguments& arguments) {
 
 const Command kVerifyCommand = {
     .name = "verify",
-    .alias = "",
-    .arguments = "",
     .summary = "check and repair segments, lookup tables and view parts",
     .declare_flags = declare_verify_flags,
     .run = run_verify,
-    .reads_settings = true};
+    .checks_arguments = true};
 
 }  // namespace lynxdb::cli

@@ -20,8 +20,6 @@ void declare_version_flags(FlagSet& flags, Arguments& arguments) {
 }
 
 int run_version_command(const Session& session) {
-  if (!session.arguments.positionals.empty())
-    return wrong_arguments(session, kVersionCommand, "version takes no arguments");
   const BuildInfo info = build_info();
   std::string text =
       fmt::format("LynxDB v{} ({}) built {}\n", info.version, info.commit, info.date);
@@ -35,7 +33,10 @@ int run_version_command(const Session& session) {
 
 }  // namespace
 
-const Command kVersionCommand = {
-    "version", "", "", "show the version", declare_version_flags, run_version_command, false};
+const Command kVersionCommand = {.name = "version",
+                                 .summary = "show the version",
+                                 .declare_flags = declare_version_flags,
+                                 .run = run_version_command,
+                                 .reads_settings = false};
 
 }  // namespace lynxdb::cli

@@ -64,8 +64,7 @@ int run_watch_command(const Session& given) {
     given.console.hint(
         "watch queries the server and does not read standard input; for a file: lynxdb watch QUERY "
         "FILE");
-  const Result<milliseconds> every = repeat_interval(given, milliseconds(5000));
-  if (!every.has_value()) return usage_error(given, every.error());
+  const milliseconds every = TRY(or_usage_error(given, repeat_interval(given, milliseconds(5000))));
   Session session = given;
   session.streams.input = InputKind::kNone;
   session.arguments.no_stats = true;
@@ -82,7 +81,7 @@ int run_watch_command(const Session& given) {
   }
   bool answered = false;
   while (true) {
-    const auto next = std::chrono::steady_clock::now() + *every;
+    const auto next = std::chrono::steady_clock::now() + every;
     const TerminalSize size = terminal_size();
     session.streams.output_width = size.width;
     std::string answer;
@@ -93,7 +92,7 @@ int run_watch_command(const Session& given) {
     if (last_query_was_signalled()) return kExitInterrupted;
     const std::string lines = hints.take() + answer;
     if (in_place && code == kExitOk)
-      show_screen(title_of(words.front(), *every), lines.empty() ? "no events match\n" : lines,
+      show_screen(title_of(words.front(), every), lines.empty() ? "no events match\n" : lines,
                   !answered);
     answered = true;
     std::this_thread::sleep_until(next);
@@ -102,13 +101,11 @@ int run_watch_command(const Session& given) {
 
 }  // namespace
 
-const Command kWatchCommand = {"watch",
-                               "",
-                               "QUERY [FILE...]",
-                               "rerun a query every few seconds",
-                               declare_watch_flags,
-                               run_watch_command,
-                               true,
-                               1};
+const Command kWatchCommand = {.name = "watch",
+                               .arguments = "QUERY [FILE...]",
+                               .summary = "rerun a query every few seconds",
+                               .declare_flags = declare_watch_flags,
+                               .run = run_watch_command,
+                               .words_before_files = 1};
 
 }  // namespace lynxdb::cli

@@ -36,9 +36,8 @@ Result<std::pair<std::string, spl2::Literal>> read_named_value(std::string_view 
 Result<std::string> panel_batch_body(const Session& session, const dashboards::Dashboard& dashboard,
                                      const PanelParameters& parameters) {
   const Arguments& arguments = session.arguments;
-  std::string body;
-  event::JsonWriter out(body);
-  out.begin_object().name("queries").begin_array();
+  event::JsonObject out;
+  out.name("queries").begin_array();
   for (std::size_t i = 0; i < dashboard.panels.size(); ++i) {
     if (dashboard.panels[i].is_text()) continue;
     out.begin_object().member("id", std::to_string(i)).member("q", dashboard.panels[i].query);
@@ -63,15 +62,11 @@ Result<std::string> panel_batch_body(const Session& session, const dashboards::D
   if (parameters.dialect != spl2::Dialect::kLynx)
     out.member("dialect", spl2::dialect_name(parameters.dialect));
   if (arguments.no_cache) out.member("cache", false);
-  out.end_object();
-  return body;
+  return out.finish();
 }
 
 Result<client::Response> send_panel_batch(const Session& session, const std::string& body) {
-  client::Request request;
-  request.method = "POST";
-  request.path = "/api/v1/query/batch";
-  request.body = body;
+  client::Request request{.method = "POST", .path = "/api/v1/query/batch", .body = body};
   request.headers.emplace_back("Content-Type", "application/json");
   request.total_max = TRY(query_options(session)).timeout.value_or(std::chrono::milliseconds(0));
   client::HttpClient client(TRY(client_options(session)));
@@ -79,12 +74,11 @@ Result<client::Response> send_panel_batch(const Session& session, const std::str
 }
 
 std::string panel_error_line(const std::string& message, const std::string& suggestion) {
-  std::string line;
-  event::JsonWriter out(line);
-  out.begin_object().name("error").begin_object().member("message", message);
+  event::JsonObject out;
+  out.name("error").begin_object().member("message", message);
   if (!suggestion.empty()) out.member("suggestion", suggestion);
-  out.end_object().end_object();
-  return line;
+  out.end_object();
+  return out.finish();
 }
 
 void read_batch_lines(const Session& session, std::string_view body, PanelResults& results) {
@@ -132,17 +126,14 @@ Result<std::string> run_panel_on_files(const Session& session, const PipeInput& 
   if (interval.empty())
     interval = queries::timechart_interval(*query, *running, {options.from_ns, options.to_ns},
                                            options.now_ns);
-  std::string line;
-  event::JsonWriter out(line);
-  TRY(server::write_panel_result(out.begin_object(), *query, running->result_type(), page,
-                                 interval));
+  event::JsonObject out;
+  TRY(server::write_panel_result(out, *query, running->result_type(), page, interval));
   out.name("meta")
       .begin_object()
       .name("hints")
       .strings(queries::all_hints(*query, *running))
-      .end_object()
       .end_object();
-  return line;
+  return out.finish();
 }
 
 }  // namespace

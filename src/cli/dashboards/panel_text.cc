@@ -10,11 +10,11 @@
 #include <vector>
 
 #include "cli/remote/server_call.h"
+#include "cli/status/readable.h"
 #include "data/event/json_writer.h"
 #include "platform/base/json.h"
 #include "platform/base/text.h"
 #include "query/output/number_text.h"
-#include "query/output/terminal_text.h"
 #include "query/output/utf8.h"
 #include "query/spl2/expansion/variables.h"
 
@@ -29,12 +29,6 @@ struct PanelTable {
   std::vector<std::string> columns;
   std::vector<std::vector<std::string>> rows;
 };
-
-std::string visible_text(std::string_view text, std::string_view kept = "") {
-  std::string visible;
-  output::append_visible_text(text, kept, visible);
-  return visible;
-}
 
 std::string panel_cell_text(const std::string& json) {
   if (json == "null") return "-";
@@ -65,18 +59,13 @@ std::string figure_text(const std::string& json, std::string_view unit) {
   return number ? figure_text(*number, unit) : panel_cell_text(json);
 }
 
-std::string cut_to_width(std::string_view text, std::size_t width) {
-  if (output::display_width(text) <= width) return std::string(text);
-  return std::string(output::prefix_of_width(text, width - 1)) + "…";
-}
-
 // Pads or cuts them all to one width, and returns it.
 std::size_t align_labels(std::vector<std::string>& labels) {
   std::size_t width = 1;
   for (const std::string& label : labels) width = std::max(width, output::display_width(label));
   width = std::min(width, kLabelWidthMax);
   for (std::string& label : labels) {
-    label = cut_to_width(label, width);
+    label = status::clipped(label, width);
     label.append(width - output::display_width(label), ' ');
   }
   return width;
@@ -179,9 +168,9 @@ std::string rows_text(Session session, std::vector<std::string> objects, bool as
   if (as_lines && json_member(objects.front(), "_raw")) {
     for (const std::string& event : objects) {
       const std::string raw = json_string_member(event, "_raw");
-      text += cut_to_width(json_string_member(event, "_time").substr(0, 19) + "Z  " +
-                               visible_text(raw.substr(0, raw.find('\n'))),
-                           session.streams.output_width) +
+      text += status::clipped(json_string_member(event, "_time").substr(0, 19) + "Z  " +
+                                  visible_text(raw.substr(0, raw.find('\n'))),
+                              session.streams.output_width) +
               "\n";
     }
   } else {
@@ -199,9 +188,9 @@ std::string data_text(const Session& session, const dashboards::Panel& panel, st
     return *events == "[]" ? "  no events\n"
                            : rows_text(session, json_elements(*events), type != "table", has_more);
   PanelTable table;
-  const std::vector<std::string> names = json_elements(json_member(data, "columns").value_or(""));
+  const std::vector<std::string> names = json_items(data, "columns");
   for (const std::string& name : names) table.columns.push_back(panel_cell_text(name));
-  for (const std::string& row : json_elements(json_member(data, "rows").value_or("")))
+  for (const std::string& row : json_items(data, "rows"))
     table.rows.emplace_back(json_elements(row)).resize(names.size(), "null");
   if (table.rows.empty() || names.empty()) return "  no events\n";
 
@@ -245,7 +234,7 @@ std::string panel_text(const Session& session, const dashboards::Panel& panel,
       panel.type.empty() ? json_string_member(result, "panel_type") : panel.type;
   std::string text = data_text(session, panel, type, json_member(result, "data").value_or("{}"));
   const std::string meta = json_member(result, "meta").value_or("{}");
-  for (const std::string& json : json_elements(json_member(meta, "hints").value_or(""))) {
+  for (const std::string& json : json_items(meta, "hints")) {
     const std::string hint = panel_cell_text(json);
     if (session.arguments.verbose || spl2::is_variable_hint(hint)) text += "  hint: " + hint + "\n";
   }

@@ -12,7 +12,6 @@
 #include "cli/exit_code.h"
 #include "cli/remote/server_call.h"
 #include "platform/base/json.h"
-#include "query/output/terminal_text.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -69,9 +68,7 @@ std::string describe_apply_plan(const std::string& plan) {
       text += label + ": " + base::Json(quoted).text() + "\n";
   text += fmt::format("{} to create, {} to update, {} to delete, {} unchanged\n", counts["create"],
                       counts["update"], counts["delete"], counts["unchanged"]);
-  std::string visible;
-  output::append_visible_text(text, "\n\t", visible);
-  return visible;
+  return visible_text(text, "\n\t");
 }
 
 bool confirms_apply(const Session& session, const std::string& plan) {
@@ -90,23 +87,21 @@ int preview_and_commit(const Session& session, std::string_view method, const st
   const Arguments& arguments = session.arguments;
   std::string target = for_team(session, path);
   target += target.find('?') == std::string::npos ? '?' : '&';
-  CallOutcome outcome = ask_server(session, method, target + "dry_run=true", body);
-  if (!outcome.data) return outcome.exit_code;
-  const std::string plan = *outcome.data;
+  ServerReply outcome = TRY(ask_server(session, method, target + "dry_run=true", body));
+  const std::string plan = outcome.data;
   if (!arguments.format && !print_data(session.console, describe_apply_plan(plan)))
     return kExitFailure;
   if (!arguments.dry_run) {
     if (!confirms_apply(session, plan)) return kExitFailure;
     outcome =
-        ask_server(session, method, target + "plan=" + json_string_member(plan, "plan"), body);
-    if (!outcome.data) return outcome.exit_code;
+        TRY(ask_server(session, method, target + "plan=" + json_string_member(plan, "plan"), body));
     const std::vector<std::string> shown = json_items(plan, "warnings");
-    for (const std::string& quoted : json_items(*outcome.data, "warnings"))
+    for (const std::string& quoted : json_items(outcome.data, "warnings"))
       if (std::ranges::count(shown, quoted) == 0)
         session.console.print("warning: " + base::Json(quoted).text());
   }
   session.console.note(arguments.dry_run ? "dry run: nothing was changed" : "applied");
-  return arguments.format ? print_object(session, *outcome.data) : kExitOk;
+  return arguments.format ? print_object(session, outcome.data) : kExitOk;
 }
 
 }  // namespace lynxdb::cli

@@ -8,7 +8,6 @@
 
 #include "cli/exit_code.h"
 #include "cli/status/readable.h"
-#include "data/event/json_object.h"
 #include "platform/base/clock.h"
 
 namespace lynxdb::cli {
@@ -68,11 +67,8 @@ std::string delete_receipt_text(const std::string& json) {
       delete_count_text(entry["rewritten_segments"], "segment"),
       status::readable_bytes(entry["rewritten_bytes"].number()), delete_scope_text(entry),
       status::printable(entry["requested_by"]), status::printable(entry["requested_at"]));
-  const auto places = event::read_json_object(json_member(json, "may_remain_in").value_or("{}"),
-                                              event::RepeatedMember::kLastWins);
-  if (places)
-    for (const event::JsonMember& place : *places)
-      text += "  - " + status::printable(status::Json(place.json)) + "\n";
+  for (const status::Json& place : entry["may_remain_in"].members())
+    text += "  - " + status::printable(place) + "\n";
   return text + uncorrected_views_text(json);
 }
 
@@ -143,27 +139,22 @@ std::string delete_status_text(const std::string& entry) {
                             delete_progress_text(json), id);
 }
 
-int show_delete(const Session& session, CallOutcome outcome) {
-  if (!outcome.data) return outcome.exit_code;
+int show_delete(const Session& session, ServerReply outcome) {
   for (const status::Json& node : status::Json(outcome.meta)["silent_nodes"].items())
     session.console.hint("node " + status::printable(node) +
                          " did not answer; it applies this on its return");
-  const std::string path = "/api/v1/deletes/" + json_string_member(*outcome.data, "id");
+  const std::string path = "/api/v1/deletes/" + json_string_member(outcome.data, "id");
   const std::string others = other_indexes_text(outcome.meta);
   std::string shown;
   while (session.arguments.own<DeleteFlags>().wait_for_erasure &&
-         !json_member(*outcome.data, "finished_at")) {
-    const std::string progress = delete_progress_text(status::Json(*outcome.data));
+         !json_member(outcome.data, "finished_at")) {
+    const std::string progress = delete_progress_text(status::Json(outcome.data));
     if (std::exchange(shown, progress) != progress) session.console.note(progress);
     std::this_thread::sleep_for(std::chrono::seconds(1));
-    outcome = get_from_server(session, path);
-    if (!outcome.data) return outcome.exit_code;
+    outcome = TRY(get_from_server(session, path));
   }
-  int code = kExitOk;
-  if (session.arguments.format)
-    code = print_object(session, *outcome.data);
-  else if (!print_data(session.console, delete_status_text(*outcome.data)))
-    code = kExitFailure;
+  const int code = session.arguments.format ? print_object(session, outcome.data)
+                                            : print_text(session, delete_status_text(outcome.data));
   if (!others.empty()) session.console.print(others);
   return code;
 }

@@ -19,6 +19,6 @@ std::string delete_preview_text(const std::string& preview);
 std::string delete_status_text(const std::string& entry);
 
 // Prints a delete, with --wait only once it has finished. Gives the exit code.
-int show_delete(const Session& session, CallOutcome outcome);
+int show_delete(const Session& session, ServerReply outcome);
 
 }  // namespace lynxdb::cli

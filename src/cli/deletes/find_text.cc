@@ -44,8 +44,7 @@ int find_stored_text(const Session& session, const std::string& text) {
     out.begin_object().member("file", file.name).member("format", file.format).end_object();
   };
   for (const std::string& location : session.arguments.positionals) {
-    if (const Result<> done = find_text_at(session, location, text, report); !done)
-      return usage_error(session, done.error());
+    TRY(or_usage_error(session, find_text_at(session, location, text, report)));
   }
   session.console.note(fmt::format("found the text in {} of {} files", rows.size(), searched));
   if (undecoded > 0)

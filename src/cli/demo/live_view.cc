@@ -1,7 +1,6 @@
 #include "cli/demo/live_view.h"
 
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <algorithm>
 
@@ -17,11 +16,6 @@ using std::chrono::milliseconds;
 constexpr milliseconds kInterval{500};
 constexpr std::string_view kQuery =
     "source=api-gateway | stats count, p99(duration_ms) as p99_ms by service | sort service";
-
-void put(std::string_view text) {
-  // A terminal that takes no more text is no reason to stop.
-  [[maybe_unused]] const ssize_t written = ::write(STDERR_FILENO, text.data(), text.size());
-}
 
 client::HttpClient::Options only(client::HttpClient::Options options, const std::string& server) {
   options.servers = {server};
@@ -40,11 +34,7 @@ LiveView::LiveView(Options options, DemoSender& sender)
 }
 
 LiveView::~LiveView() {
-  {
-    const base::MutexLock lock(mutex_);
-    stopping_ = true;
-    changed_.notify_all();
-  }
+  stopping_.set_value(true);
   status_client_.cancel();
   for (const auto& client : clients_) client->cancel();
   thread_.join();
@@ -53,7 +43,7 @@ LiveView::~LiveView() {
 void LiveView::say(std::string_view lines) {
   const base::MutexLock lock(mutex_);
   erase();
-  put(fmt::format("{}\n", lines));
+  write_standard_error(fmt::format("{}\n", lines));
 }
 
 void LiveView::run() {
@@ -65,19 +55,17 @@ void LiveView::run() {
       count_events();
       ask_query();
     }
+    // What was under way was cancelled: the last picture stands.
+    if (stopping_.wait_until(next)) return;
     const base::MutexLock lock(mutex_);
-    while (!stopping_ && changed_.wait_until(mutex_, next)) {
-    }
-    if (stopping_) return;  // What was under way was cancelled: the last picture stands.
     draw();
   }
 }
 
 void LiveView::look_at_cluster() {
-  client::Request request;
-  request.path = "/api/v1/cluster/status";
-  request.connect_max = milliseconds(500);
-  request.total_max = milliseconds(1'000);
+  client::Request request{.path = "/api/v1/cluster/status",
+                          .connect_max = milliseconds(500),
+                          .total_max = milliseconds(1'000)};
   const auto response = status_client_.send(request);
   if (!response.has_value()) {
     picture_.trouble = response.error().message;
@@ -105,10 +93,11 @@ client::HttpClient& LiveView::next_server() {
   for (std::size_t i = 0; i < clients_.size(); ++i) {
     client::HttpClient& client = *clients_[turn_++ % clients_.size()];
     if (!picture_.cluster) return client;
-    const auto is_dead = [&](const NodePicture& node) {
-      return node.state != "alive" && !node.url.empty() && client.server().ends_with(node.url);
+    const auto is_dead = [&](const base::Json& node) {
+      const std::string url = node["http_address"].text();
+      return node["state"].text() != "alive" && !url.empty() && client.server().ends_with(url);
     };
-    if (std::ranges::none_of(picture_.cluster->nodes, is_dead)) return client;
+    if (std::ranges::none_of((*picture_.cluster)["nodes"].items(), is_dead)) return client;
   }
   return *clients_[turn_ % clients_.size()];
 }
@@ -141,14 +130,14 @@ void LiveView::ask_query() {
 }
 
 void LiveView::erase() {
-  if (lines_drawn_ > 0) put(fmt::format("\x1b[{}A\x1b[J", lines_drawn_));
+  if (lines_drawn_ > 0) write_standard_error(fmt::format("\x1b[{}A\x1b[J", lines_drawn_));
   lines_drawn_ = 0;
 }
 
 void LiveView::draw() {
   const std::string text = picture_text(picture_, options_.width);
   erase();
-  put(for_standard_error(text));
+  write_standard_error(for_standard_error(text));
   lines_drawn_ = static_cast<std::size_t>(std::ranges::count(text, '\n'));
 }
 

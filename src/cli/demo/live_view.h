@@ -14,6 +14,7 @@
 #include "cli/demo/picture.h"
 #include "cli/demo/sender.h"
 #include "platform/base/mutex.h"
+#include "platform/base/thread.h"
 #include "platform/client/http_client.h"
 
 namespace lynxdb::cli {
@@ -63,9 +64,8 @@ class LiveView {
   std::deque<std::pair<Clock::time_point, std::uint64_t>> rates_;
 
   base::Mutex mutex_;
-  base::CondVar changed_;
-  bool stopping_ GUARDED_BY(mutex_) = false;
   std::size_t lines_drawn_ GUARDED_BY(mutex_) = 0;
+  base::Future<bool> stopping_;
   std::thread thread_;
 };
 

@@ -68,11 +68,7 @@ LocalCluster::LocalCluster(LocalClusterOptions options, bool is_temporary)
 }
 
 LocalCluster::~LocalCluster() {
-  {
-    const base::MutexLock lock(mutex_);
-    stopping_ = true;
-    changed_.notify_all();
-  }
+  stopping_.set_value(true);
   if (thread_.joinable()) thread_.join();
   std::error_code ignored;
   if (is_temporary_) std::filesystem::remove_all(options_.directory, ignored);
@@ -124,14 +120,9 @@ Result<> LocalCluster::write_settings() const {
 }
 
 void LocalCluster::keep_running() {
-  while (true) {
+  do {
     for (Node& node : nodes_) look_after(node);
-    const base::MutexLock lock(mutex_);
-    const auto next = Clock::now() + kLookInterval;
-    while (!stopping_ && changed_.wait_until(mutex_, next)) {
-    }
-    if (stopping_) break;
-  }
+  } while (!stopping_.wait_until(Clock::now() + kLookInterval));
   end_all();
 }
 

@@ -12,9 +12,9 @@
 #include <vector>
 
 #include "cli/demo/child_process.h"
-#include "cli/demo/servers.h"
 #include "platform/base/mutex.h"
 #include "platform/base/result.h"
+#include "platform/base/thread.h"
 
 namespace lynxdb::cli {
 
@@ -32,15 +32,15 @@ struct LocalClusterOptions {
   std::function<void(std::string_view line)> log = [](std::string_view /*line*/) {};
 };
 
-class LocalCluster final : public DemoServers {
+class LocalCluster final {
  public:
   // Starts the processes; the cluster forms while the caller goes on. Errors: kIo (directory,
   // processes), kInvalidArgument (ports).
   static Result<std::unique_ptr<LocalCluster>> start(LocalClusterOptions options);
   // Ends the processes: asks, then after a moment kills.
-  ~LocalCluster() override;
+  ~LocalCluster();
 
-  std::vector<std::string> urls() const override;
+  std::vector<std::string> urls() const;
   const std::string& directory() const { return options_.directory; }
   std::string pid_file(std::size_t node) const;
 
@@ -65,9 +65,8 @@ class LocalCluster final : public DemoServers {
   const bool is_temporary_;
   std::vector<Node> nodes_;  // Of the thread.
   mutable base::Mutex mutex_;
-  base::CondVar changed_;
-  bool stopping_ GUARDED_BY(mutex_) = false;
   std::optional<std::string> first_end_ GUARDED_BY(mutex_);
+  base::Future<bool> stopping_;
   std::thread thread_;
 };
 

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "platform/base/json.h"
 #include "query/output/number_text.h"
 #include "query/output/utf8.h"
 
@@ -26,13 +25,19 @@ void add_line(std::string& text, std::string_view line, std::size_t width) {
   text += '\n';
 }
 
-std::string cluster_line(const ClusterPicture& cluster) {
-  std::string line = fmt::format("Cluster: {}, {}, {}", cluster.status,
-                                 output::counted(cluster.nodes.size(), "node"),
-                                 output::counted(cluster.partitions, "partition"));
-  if (cluster.leaderless > 0) line += fmt::format(", {} without leader", cluster.leaderless);
-  if (cluster.under_replicated > 0)
-    line += fmt::format(", {} with too few replicas", cluster.under_replicated);
+std::uint64_t count_in(const base::Json& object, std::string_view name) {
+  return object[name].count().value_or(0);
+}
+
+std::string cluster_line(const base::Json& cluster) {
+  const base::Json partitions = cluster["partitions"];
+  std::string line = fmt::format("Cluster: {}, {}, {}", cluster["status"].text(),
+                                 output::counted(cluster["nodes"].items().size(), "node"),
+                                 output::counted(count_in(partitions, "total"), "partition"));
+  if (const std::uint64_t count = count_in(partitions, "leaderless"); count > 0)
+    line += fmt::format(", {} without leader", count);
+  if (const std::uint64_t count = count_in(partitions, "under_replicated"); count > 0)
+    line += fmt::format(", {} with too few replicas", count);
   return line;
 }
 
@@ -67,39 +72,26 @@ void add_table(std::string& text, const TablePicture& table, std::size_t width) 
   for (const auto& row : table.rows) add_row(row);
 }
 
-TablePicture node_table(const std::vector<NodePicture>& nodes) {
+TablePicture node_table(const base::Json& cluster) {
   TablePicture table;
   table.columns = {"node", "state", "leads", "follows", "lag", "metadata", "address"};
-  for (const NodePicture& node : nodes)
-    table.rows.push_back({node.name, node.state, std::to_string(node.partitions_led),
-                          std::to_string(node.partitions_followed), std::to_string(node.lag_events),
-                          node.leads_metadata ? "leads" : "", node.url});
+  for (const base::Json& node : cluster["nodes"].items()) {
+    const std::string name = node["node_id"].text();
+    const auto figure = [&](std::string_view of) { return std::to_string(count_in(node, of)); };
+    table.rows.push_back({name, node["state"].text(), figure("partitions_led"),
+                          figure("partitions_followed"), figure("lag_events"),
+                          name == cluster["meta_leader"].text() ? "leads" : "",
+                          node["http_address"].text()});
+  }
+  std::ranges::sort(table.rows);
   return table;
 }
 
 }  // namespace
 
-std::optional<ClusterPicture> read_cluster_picture(std::string_view json) {
+std::optional<base::Json> read_cluster_picture(std::string_view json) {
   const base::Json data = base::Json(json)["data"];
-  if (!data["nodes"].is_array()) return std::nullopt;
-  ClusterPicture picture;
-  picture.status = data["status"].text();
-  const std::string meta_leader = data["meta_leader"].text();
-  picture.partitions = data["partitions"]["total"].count().value_or(0);
-  picture.leaderless = data["partitions"]["leaderless"].count().value_or(0);
-  picture.under_replicated = data["partitions"]["under_replicated"].count().value_or(0);
-  for (const base::Json& node : data["nodes"].items()) {
-    const std::string name = node["node_id"].text();
-    picture.nodes.push_back({.name = name,
-                             .url = node["http_address"].text(),
-                             .state = node["state"].text(),
-                             .leads_metadata = name == meta_leader,
-                             .partitions_led = node["partitions_led"].count().value_or(0),
-                             .partitions_followed = node["partitions_followed"].count().value_or(0),
-                             .lag_events = node["lag_events"].count().value_or(0)});
-  }
-  std::ranges::sort(picture.nodes, {}, &NodePicture::name);
-  return picture;
+  return data["nodes"].is_array() ? std::optional(data) : std::nullopt;
 }
 
 std::optional<TablePicture> read_table_picture(std::string_view json) {
@@ -120,7 +112,7 @@ std::string picture_text(const DemoPicture& picture, std::size_t width) {
   add_line(text, "", width);
   if (picture.cluster) {
     add_line(text, cluster_line(*picture.cluster), width);
-    add_table(text, node_table(picture.cluster->nodes), width);
+    add_table(text, node_table(*picture.cluster), width);
     add_line(text, "", width);
   }
   if (!picture.trouble.empty()) add_line(text, "Nobody answers: " + picture.trouble, width);

@@ -8,29 +8,12 @@
 #include <string_view>
 #include <vector>
 
+#include "platform/base/json.h"
+
 namespace lynxdb::cli {
 
-struct NodePicture {
-  std::string name;
-  std::string url;
-  std::string state;
-  bool leads_metadata = false;
-  std::uint64_t partitions_led = 0;
-  std::uint64_t partitions_followed = 0;
-  std::uint64_t lag_events = 0;
-};
-
-// One look at the cluster, through one node.
-struct ClusterPicture {
-  std::string status;  // "healthy", "degraded", "unavailable".
-  std::uint64_t partitions = 0;
-  std::uint64_t leaderless = 0;
-  std::uint64_t under_replicated = 0;
-  std::vector<NodePicture> nodes;  // By name.
-};
-
-// Of the answer to /api/v1/cluster/status; nullopt when it is none.
-std::optional<ClusterPicture> read_cluster_picture(std::string_view json);
+// The data of an answer to /api/v1/cluster/status; nullopt when it is none.
+std::optional<base::Json> read_cluster_picture(std::string_view json);
 
 // The answer to a query: text cells.
 struct TablePicture {
@@ -42,8 +25,8 @@ struct TablePicture {
 std::optional<TablePicture> read_table_picture(std::string_view json);
 
 struct DemoPicture {
-  std::optional<ClusterPicture> cluster{};  // Nobody has answered yet: nothing.
-  std::string trouble{};                    // Why nobody answers now; "" = somebody does.
+  std::optional<base::Json> cluster{};  // Nobody has answered yet: nothing.
+  std::string trouble{};                // Why nobody answers now; "" = somebody does.
 
   std::uint64_t acknowledged = 0;
   std::uint64_t retries = 0;

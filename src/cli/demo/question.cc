@@ -11,16 +11,13 @@
 namespace lynxdb::cli {
 
 Result<TablePicture> ask(client::HttpClient& client, const std::string& query) {
-  std::string body = R"({"query":)";
-  event::append_json_string(query, body);
-  body += '}';
-  client::Request request;
-  request.method = "POST";
-  request.path = "/api/v1/query";
-  request.headers = {{"Content-Type", "application/json"}};
-  request.body = body;
-  request.total_max = std::chrono::seconds(10);
-  const client::Response response = TRY(client.send(request));
+  const std::string body = "{\"query\":" + event::json_form(event::ValueView::string(query)) + "}";
+  const client::Response response =
+      TRY(client.send({.method = "POST",
+                       .path = "/api/v1/query",
+                       .headers = {{"Content-Type", "application/json"}},
+                       .body = body,
+                       .total_max = std::chrono::seconds(10)}));
   if (!response.ok())
     return Error{ErrorCode::kUnavailable, client::read_server_error(response).message};
   if (auto table = read_table_picture(response.body)) return *std::move(table);

@@ -13,6 +13,7 @@
 #include <variant>
 
 #include "data/event/event_batch.h"
+#include "data/event/json_writer.h"
 #include "data/event/time/time_expression.h"
 #include "data/event/value.h"
 #include "query/spl2/descriptor.h"
@@ -114,13 +115,6 @@ std::int64_t distance_to_buckets(const std::vector<Row>& before, const std::vect
   return past < length - past ? -past : length - past;
 }
 
-void add_member(std::string_view name, std::string_view json, std::string& out) {
-  out += out.empty() ? '{' : ',';
-  event::append_json_string(name, out);
-  out += ':';
-  out += json;
-}
-
 std::string number_json(double number, bool is_whole) {
   constexpr double kExactMax = 9e15;
   if (is_whole && std::abs(number) < kExactMax)
@@ -200,28 +194,27 @@ class Comparison {
   }
 
   std::string joined(const Row* before, const Row* now) const {
-    std::string json;
+    event::JsonObject json;
     for (const std::string& name : names_)
       if (keys_.contains(name)) {
         const Cell* key = (now != nullptr ? now : before)->find(name);
-        add_member(name, key != nullptr ? key->json : "null", json);
+        json.name(name).raw(key != nullptr ? key->json : "null");
       }
     for (const std::string& name : names_) {
       if (keys_.contains(name)) continue;
       const Cell earlier = value(before_, before, name);
       const Cell later = value(now_, now, name);
-      add_member(name + "_before", earlier.json, json);
-      add_member(name, later.json, json);
+      json.name(name + "_before").raw(earlier.json);
+      json.name(name).raw(later.json);
       if (texts_.contains(name)) continue;
       const bool known = earlier.number && later.number;
       const double change = known ? *later.number - *earlier.number : 0;
-      add_member(name + "_change",
-                 known ? number_json(change, earlier.is_whole && later.is_whole) : "null", json);
-      add_member(name + "_percent",
-                 known && *earlier.number != 0 ? percent_json(change, *earlier.number) : "null",
-                 json);
+      json.name(name + "_change")
+          .raw(known ? number_json(change, earlier.is_whole && later.is_whole) : "null");
+      json.name(name + "_percent")
+          .raw(known && *earlier.number != 0 ? percent_json(change, *earlier.number) : "null");
     }
-    return json + "}";
+    return json.finish();
   }
 
   const std::vector<Row> before_;

@@ -33,12 +33,11 @@ std::string with_hint(const Error& error) {
 
 std::string row_of(const Check& check) {
   constexpr std::array<std::string_view, 4> kVerdicts = {"ok", "warning", "failed", "skipped"};
-  std::string json;
-  event::JsonWriter out(json);
-  out.begin_object().member("check", check.name);
+  event::JsonObject out;
+  out.member("check", check.name);
   out.member("status", kVerdicts.at(static_cast<std::size_t>(check.verdict)));
-  out.member("detail", check.detail).end_object();
-  return json;
+  out.member("detail", check.detail);
+  return out.finish();
 }
 
 std::string repair_command(const Session& session, const node::Repair& repair) {

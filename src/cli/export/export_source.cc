@@ -88,14 +88,13 @@ Result<std::chrono::seconds> ExportSource::shortest_retention() {
 }
 
 Result<> ExportSource::read(Period period, const OnExactLine& on_line, std::string_view commands) {
-  std::string body;
-  event::JsonWriter json(body);
+  event::JsonObject json;
   // On a line of their own, because the search may end in a comment.
-  json.begin_object().member("q", fmt::format("{}\n{}", search_.search(), commands));
+  json.member("q", fmt::format("{}\n{}", search_.search(), commands));
   json.member("dialect", search_.dialect()).member("tz", search_.zone());
   json.member("from", answers::iso_time(period.from_ns));
   if (period.to_ns < INT64_MAX) json.member("to", answers::iso_time(period.to_ns));
-  json.member("exact", commands.empty()).member("partial_results", false).end_object();
+  json.member("exact", commands.empty()).member("partial_results", false);
 
   client::RowStream rows(on_line);
   Result<> taken;
@@ -105,7 +104,7 @@ Result<> ExportSource::read(Period period, const OnExactLine& on_line, std::stri
                     .headers = {{"Content-Type", "application/json"},
                                 {"X-Allow-Writes", "false"},
                                 {"X-Keep-Range", "true"}},
-                    .body = body,
+                    .body = json.finish(),
                     .compressed_answer = false,
                     .silence_max = std::chrono::minutes(2)},
                    [&](std::string_view bytes) { return taken = rows.add(bytes); });

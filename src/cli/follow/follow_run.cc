@@ -12,7 +12,6 @@
 #include "platform/base/index_name.h"
 #include "platform/base/random_id.h"
 #include "query/output/number_text.h"
-#include "query/output/terminal_text.h"
 
 namespace lynxdb::cli {
 
@@ -37,9 +36,8 @@ Result<FollowDelivery::Options> FollowRun::delivery_options() const {
 }
 
 follow::Labels FollowRun::labels_of(const std::string& source) const {
-  std::string label;  // File names can hold bytes that a header cannot.
-  output::append_visible_text(source, "", label);
-  Result<client::Headers> labels = send_labels(session_, label);
+  // File names can hold bytes that a header cannot.
+  Result<client::Headers> labels = send_labels(session_, visible_text(source));
   return labels.has_value() ? *std::move(labels) : client::Headers();
 }
 
@@ -49,9 +47,7 @@ void FollowRun::warn_of_unread(const std::string& text) const {
 }
 
 void FollowRun::write(config::LogLevel level, const std::string& text) const {
-  std::string visible;
-  output::append_visible_text(text, "", visible);
-  log_.write(level, visible);
+  log_.write(level, visible_text(text));
 }
 
 Result<> FollowRun::until_stopped(FollowDelivery& delivery, const std::function<Result<>()>& work,

@@ -591,8 +591,7 @@ int send_files(const Session& session, const std::vector<std::string>& paths,
     return Ingest(session, TRY(client_options(session)), sender, lines, convert)
         .run(std::move(listing));
   };
-  const Result<int> code = start();
-  return code.has_value() ? *code : report_failure(session.console, code.error());
+  return TRY(or_failure(session, start()));
 }
 
 }  // namespace lynxdb::cli

@@ -63,8 +63,7 @@ Result<std::vector<Profile>> profiles(const config::Settings& settings) {
 }
 
 int add_profile(const Session& session, const std::string& name) {
-  if (const Result<> saved = save_profile(session, name); !saved)
-    return report_failure(session.console, saved.error());
+  TRY(or_failure(session, save_profile(session, name)));
   if (!session.arguments.token)
     session.console.hint("to give it a key: lynxdb login --profile " + name);
   return kExitOk;
@@ -76,10 +75,9 @@ int remove_profile(const Session& session, const std::string& name) {
 }
 
 int list_profiles(const Session& session) {
-  const auto all = profiles(session.settings);
-  if (!all) return report_failure(session.console, all.error());
+  const auto all = TRY(or_failure(session, profiles(session.settings)));
   std::vector<std::string> rows;
-  for (const Profile& profile : *all) {
+  for (const Profile& profile : all) {
     event::JsonWriter out(rows.emplace_back());
     out.begin_object().member("name", profile.name).member("url", profile.url);
     out.member("has_key", !profile.token.empty()).member("origin", profile.origin).end_object();

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "data/event/json_writer.h"
 #include "platform/base/json.h"
 
 namespace lynxdb::cli {
@@ -51,17 +52,14 @@ class JsonFieldRows final : public output::Writer {
 
   Result<> write(const event::EventBatch& batch) override {
     for (std::size_t row = 0; row < batch.rows(); ++row) {
-      std::string line = "{";
+      event::JsonObject line;
       for (const event::Field& field : batch.fields()) {
-        if (line.size() > 1) line += ',';
-        event::append_json_string(field.name, line);
-        line += ':';
         if (field.name == kTopValues)
-          line += json_array(field.column->view(row));
+          line.name(field.name).raw(json_array(field.column->view(row)));
         else
-          event::append_json(field.column->view(row), line);
+          line.member(field.name, field.column->view(row));
       }
-      out_.append(line + "}\n");
+      out_.append(line.finish() + "\n");
       TRY(out_.flush_if_full());
     }
     return {};

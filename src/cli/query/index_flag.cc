@@ -77,6 +77,13 @@ void declare_index_flag(FlagSet& flags, Arguments& arguments) {
               "indexes to read on a server, such as web,audit or '*' (default main)");
 }
 
+void declare_filter_flags(FlagSet& flags, Arguments& arguments) {
+  declare_input_flags(flags, arguments);
+  flags.value("--source", "LABEL", arguments.source, "set _source on every event");
+  declare_run_flags(flags, arguments);
+  declare_index_flag(flags, arguments);
+}
+
 Result<std::string> in_chosen_index(const Session& session, const std::string& text) {
   if (!session.arguments.index) return text;
   if (choose_mode(session) != Mode::kServer)

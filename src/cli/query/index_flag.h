@@ -9,6 +9,8 @@
 namespace lynxdb::cli {
 
 void declare_index_flag(FlagSet& flags, Arguments& arguments);
+// All flags of `count` and `sample`.
+void declare_filter_flags(FlagSet& flags, Arguments& arguments);
 
 // The query with a FROM for --index, so that any version of the server understands it. Errors:
 // kInvalidArgument (no server, not a list of names, LogQL).

@@ -10,6 +10,7 @@
 #include <system_error>
 
 #include "cli/user_files.h"
+#include "data/event/json_writer.h"
 #include "data/event/value.h"
 #include "platform/base/json.h"
 
@@ -21,40 +22,32 @@ namespace fs = std::filesystem;
 // "" when there is no home.
 std::string state_path() { return user_file("XDG_DATA_HOME", ".local/share", "last"); }
 
-void add_member(std::string& json, std::string_view name, const std::optional<std::string>& value) {
-  if (!value) return;
-  json += ",\"" + std::string(name) + "\":";
-  event::append_json_string(*value, json);
-}
+constexpr std::pair<std::string_view, std::optional<std::string> Arguments::*> kKeptFlags[] = {
+    {"since", &Arguments::since},
+    {"from", &Arguments::from},
+    {"to", &Arguments::to},
+    {"server", &Arguments::server},
+    {"profile", &Arguments::profile},
+    {"tz", &Arguments::zone},
+    {"dialect", &Arguments::dialect},
+    {"index", &Arguments::index},
+    {"source", &Arguments::source},
+    {"sourcetype", &Arguments::sourcetype},
+    {"encoding", &Arguments::encoding}};
 
 std::string to_json(const std::string& text, const Arguments& arguments) {
-  std::string json = "{\"query\":";
-  event::append_json_string(text, json);
-  add_member(json, "since", arguments.since);
-  add_member(json, "from", arguments.from);
-  add_member(json, "to", arguments.to);
-  add_member(json, "server", arguments.server);
-  add_member(json, "profile", arguments.profile);
-  add_member(json, "tz", arguments.zone);
-  add_member(json, "dialect", arguments.dialect);
-  add_member(json, "index", arguments.index);
-  add_member(json, "source", arguments.source);
-  add_member(json, "sourcetype", arguments.sourcetype);
-  add_member(json, "encoding", arguments.encoding);
+  event::JsonObject out;
+  out.member("query", text);
+  for (const auto& [name, flag] : kKeptFlags)
+    if (arguments.*flag) out.member(name, *(arguments.*flag));
   if (!arguments.time_fields.empty())
-    add_member(json, "time_fields", fmt::format("{}", fmt::join(arguments.time_fields, ",")));
-  if (arguments.lines) json += ",\"lines\":true";
-  json += ",\"files\":[";
-  for (std::size_t i = 0; i < arguments.files.size(); ++i) {
-    std::error_code ignored;
-    if (i > 0) json += ',';
-    event::append_json_string(fs::absolute(arguments.files[i], ignored).string(), json);
-  }
-  return json + "]}\n";
-}
-
-std::optional<std::string> member(const base::Json& object, const char* name) {
-  return object[name].is_string() ? std::optional(object[name].text()) : std::nullopt;
+    out.member("time_fields", fmt::format("{}", fmt::join(arguments.time_fields, ",")));
+  if (arguments.lines) out.member("lines", true);
+  out.name("files").begin_array();
+  std::error_code ignored;
+  for (const std::string& file : arguments.files) out.string(fs::absolute(file, ignored).string());
+  out.end_array();
+  return out.finish() + "\n";
 }
 
 }  // namespace
@@ -73,23 +66,13 @@ Result<LastQuery> remembered_query() {
   std::ostringstream content;
   content << file.rdbuf();
   const base::Json root(content.str());
-  LastQuery last;
-  if (!member(root, "query")) return Error{ErrorCode::kCorruption, path + " cannot be read"};
-  last.text = *member(root, "query");
-  last.since = member(root, "since");
-  last.from = member(root, "from");
-  last.server = member(root, "server");
-  last.profile = member(root, "profile");
-  last.to = member(root, "to");
-  last.zone = member(root, "tz");
-  last.dialect = member(root, "dialect");
-  last.index = member(root, "index");
-  last.source = member(root, "source");
-  last.sourcetype = member(root, "sourcetype");
-  last.encoding = member(root, "encoding");
-  if (const auto names = member(root, "time_fields")) last.time_fields = {*names};
-  last.lines = root["lines"].is_true();
-  last.files = root["files"].texts();
+  if (!root["query"].is_string()) return Error{ErrorCode::kCorruption, path + " cannot be read"};
+  LastQuery last{root["query"].text()};
+  for (const auto& [name, flag] : kKeptFlags)
+    if (root[name].is_string()) last.arguments.*flag = root[name].text();
+  if (root["time_fields"].is_string()) last.arguments.time_fields = {root["time_fields"].text()};
+  last.arguments.lines = root["lines"].is_true();
+  last.arguments.files = root["files"].texts();
   return last;
 }
 

@@ -15,14 +15,6 @@ namespace {
 // A GET must not be longer than servers take request lines.
 constexpr std::size_t kQueryBytesMax = std::size_t{32} << 10U;
 
-std::string explain_path(const std::string& text, bool analyze,
-                         std::vector<std::pair<std::string, std::string>> range) {
-  std::vector<std::pair<std::string, std::string>> parameters = {{"q", text}};
-  parameters.insert(parameters.end(), range.begin(), range.end());
-  if (analyze) parameters.emplace_back("analyze", "true");
-  return client::with_parameters("/api/v1/query/explain", parameters);
-}
-
 // Whether a server listens at the default address, which nobody named.
 bool finds_default_server(const Session& session) {
   const Result<ServerTarget> target = server_target(session);
@@ -54,23 +46,23 @@ int report_errors(const Session& session, const std::string& text, const std::st
 
 int explain_remote_query(const Session& session, const std::string& text, ExplainTo to) {
   const bool analyze = to != ExplainTo::kOutput;
-  auto range = remote_range(session);
-  if (!range.has_value()) return report_failure(session.console, range.error());
+  auto range = TRY(or_failure(session, remote_range(session)));
   if (!analyze && !session.arguments.definitions.empty()) return explain_query(session, text);
   if (!analyze && !finds_default_server(session)) return explain_here(session, text);
-  if (session.arguments.zone) range->emplace_back("tz", *session.arguments.zone);
-  if (session.arguments.dialect) range->emplace_back("dialect", *session.arguments.dialect);
-  const std::string path = explain_path(text, analyze, *range);
+  if (session.arguments.zone) range.emplace_back("tz", *session.arguments.zone);
+  if (session.arguments.dialect) range.emplace_back("dialect", *session.arguments.dialect);
+  range.emplace(range.begin(), "q", text);
+  if (analyze) range.emplace_back("analyze", "true");
+  const std::string path = client::with_parameters("/api/v1/query/explain", range);
   if (path.size() > kQueryBytesMax)
     return report_failure(session.console,
                           {ErrorCode::kInvalidArgument, "the query is too long to be explained"});
-  const CallOutcome outcome = get_from_server(session, path, text);
-  if (!outcome.data) return outcome.exit_code;
-  if (json_member(*outcome.data, "is_valid") == "false")
-    return report_errors(session, text, *outcome.data);
-  const std::optional<std::string> execution = json_member(*outcome.data, "execution");
-  if (to != ExplainTo::kMessages) return print_object(session, *outcome.data);
-  session.console.print(json_outline(execution.value_or(*outcome.data)));
+  const ServerReply outcome = TRY(get_from_server(session, path, text));
+  if (json_member(outcome.data, "is_valid") == "false")
+    return report_errors(session, text, outcome.data);
+  const std::optional<std::string> execution = json_member(outcome.data, "execution");
+  if (to != ExplainTo::kMessages) return print_object(session, outcome.data);
+  session.console.print(json_outline(execution.value_or(outcome.data)));
   return kExitOk;
 }
 

@@ -47,36 +47,32 @@ Result<Parameters> parameters(const Session& session) {
 int print_values(const Session& session, Parameters all) {
   const std::string& name = session.arguments.positionals.front();
   all.emplace_back("limit", "50");
-  const CallOutcome outcome = get_from_server(
+  const ServerReply outcome = TRY(get_from_server(
       session,
-      client::with_parameters("/api/v1/fields/" + base::percent_encode(name) + "/values", all));
-  if (!outcome.data) return outcome.exit_code;
-  const auto rows = json_items(*outcome.data, "values");
-  if (rows.empty())
-    session.console.hint("no event has a field '" + name + "'; lynxdb fields " + name +
-                         " shows fields with such a name");
-  return print_rows(session, rows);
+      client::with_parameters("/api/v1/fields/" + base::percent_encode(name) + "/values", all)));
+  const auto rows = json_items(outcome.data, "values");
+  return print_list(session, rows,
+                    "no event has a field '" + name + "'; lynxdb fields " + name +
+                        " shows fields with such a name");
 }
 
 }  // namespace
 
 int run_remote_fields(const Session& session) {
-  Result<Parameters> all = parameters(session);
-  if (!all.has_value()) return report_failure(session.console, all.error());
+  Parameters all = TRY(or_failure(session, parameters(session)));
   const auto& own = session.arguments.own<FieldsFlags>();
-  if (own.values) return print_values(session, *std::move(all));
-  if (own.prefix) all->emplace_back("prefix", *own.prefix);
-  const CallOutcome outcome =
-      get_from_server(session, client::with_parameters("/api/v1/fields", *all));
-  if (!outcome.data) return outcome.exit_code;
+  if (own.values) return print_values(session, std::move(all));
+  if (own.prefix) all.emplace_back("prefix", *own.prefix);
+  const ServerReply outcome =
+      TRY(get_from_server(session, client::with_parameters("/api/v1/fields", all)));
   std::vector<std::string> names;
-  const std::vector<base::Json> found = base::Json(*outcome.data)["fields"].items();
+  const std::vector<base::Json> found = base::Json(outcome.data)["fields"].items();
   for (const base::Json& field : found) names.push_back(field["name"].text());
   const auto wanted = wanted_fields(session.arguments, names);
   std::vector<std::string> rows;
   for (const base::Json& field : found)
     if (wanted(field["name"].text())) rows.push_back(row_of(field));
-  if (const auto sampled = json_member(*outcome.data, "sampled_events"))
+  if (const auto sampled = json_member(outcome.data, "sampled_events"))
     session.console.hint("the values are those of the newest " + *sampled +
                          " events, and the counts are estimates; for older ones, narrow "
                          "--from and --to");

@@ -20,6 +20,7 @@
 #include "cli/terminal/json_rows.h"
 #include "cli/terminal/progress_line.h"
 #include "cli/terminal/result_output.h"
+#include "data/event/json_writer.h"
 #include "data/event/value.h"
 #include "platform/client/row_stream.h"
 #include "query/engine/commands/view_commands.h"
@@ -38,24 +39,15 @@ using output::OutputFormat;
 std::string request_body(const std::string& query,
                          const std::vector<std::pair<std::string, std::string>>& range,
                          const Arguments& arguments) {
-  std::string body = R"({"q":)";
-  event::append_json_string(query, body);
-  for (const auto& [name, time] : range) {
-    body += ",\"" + name + "\":";
-    event::append_json_string(time, body);
-  }
-  if (arguments.partial_results) body += R"(,"partial_results":true)";
-  if (arguments.no_cache) body += R"(,"cache":false)";
-  if (arguments.own<ExportFlags>().exact) body += R"(,"exact":true)";
-  if (arguments.dialect) {
-    body += R"(,"dialect":)";
-    event::append_json_string(*arguments.dialect, body);
-  }
-  if (arguments.zone) {
-    body += R"(,"tz":)";
-    event::append_json_string(*arguments.zone, body);
-  }
-  return body + "}";
+  event::JsonObject out;
+  out.member("q", query);
+  for (const auto& [name, time] : range) out.member(name, time);
+  if (arguments.partial_results) out.member("partial_results", true);
+  if (arguments.no_cache) out.member("cache", false);
+  if (arguments.own<ExportFlags>().exact) out.member("exact", true);
+  if (arguments.dialect) out.member("dialect", *arguments.dialect);
+  if (arguments.zone) out.member("tz", *arguments.zone);
+  return out.finish();
 }
 
 // What this program knows of the result before it comes: its columns and its type. The server has
@@ -167,12 +159,7 @@ int RemoteQuery::run(const std::string& body, const RunOptions& options) {
   run_.allows_writes = run_.allows_writes && !session_.arguments.analyze;  // That runs it twice.
   is_confirmed_ = is_confirmed_ || session_.arguments.yes;
   refusal_.reset();
-  Result<std::unique_ptr<output::ByteSink>> sink = open_output(session_, progress_);
-  if (!sink.has_value()) {
-    console_.error(sink.error());
-    return kExitFailure;
-  }
-  sink_ = *std::move(sink);
+  sink_ = TRY(or_command_error(session_, open_output(session_, progress_)));
   std::optional<QueryWatch> watch(std::in_place,
                                   watch_options(session_, options_.timeout, progress_));
   watch->attach([this] { client_.cancel(); });
@@ -221,10 +208,10 @@ Result<client::StreamEnd> RemoteQuery::receive(const std::string& body) {
     rows_ = std::make_unique<JsonRows>(*writer_);
   }
   client::RowStream stream([this](std::string_view line) { return take_row(line); });
-  client::Request request;
-  request.method = "POST";
-  request.path = "/api/v1/query/stream";
-  request.headers = {{"Content-Type", "application/json"}, {"Accept", "application/x-ndjson"}};
+  client::Request request{
+      .method = "POST",
+      .path = "/api/v1/query/stream",
+      .headers = {{"Content-Type", "application/json"}, {"Accept", "application/x-ndjson"}}};
   if (!run_.allows_writes || is_confirmed_)
     request.headers.emplace_back("X-Allow-Writes", run_.allows_writes ? "true" : "false");
   if (session_.arguments.zone) request.headers.emplace_back("X-Local-Times", "true");
@@ -323,23 +310,17 @@ void RemoteQuery::report_statistics(const client::StreamEnd& end) const {
 }  // namespace
 
 int run_remote_query(const Session& session, const std::string& text, const RunOptions& run) {
-  const Result<> flags = refuse_input_flags(session);
-  if (!flags.has_value()) return usage_error(session, flags.error());
+  TRY(or_usage_error(session, refuse_input_flags(session)));
   if (!session.arguments.definitions.empty())
-    return usage_error(session,
-                       {ErrorCode::kInvalidArgument, "--definitions is for queries on files",
-                        "store them on the server with lynxdb apply"});
-  const auto range = remote_range(session);
-  if (!range.has_value()) return usage_error(session, range.error());
-  Result<query::QueryOptions> options = query_options(session);
-  if (!options.has_value()) return usage_error(session, options.error());
-  Result<output::WriterOptions> writer = writer_options(session);
-  if (!writer.has_value()) return usage_error(session, writer.error());
-  Result<client::HttpClient::Options> client = client_options(session);
-  if (!client.has_value()) return usage_error(session, client.error());
+    return usage_error(session, "--definitions is for queries on files",
+                       "store them on the server with lynxdb apply");
+  const auto range = TRY(or_usage_error(session, remote_range(session)));
+  query::QueryOptions options = TRY(or_usage_error(session, query_options(session)));
+  output::WriterOptions writer = TRY(or_usage_error(session, writer_options(session)));
+  client::HttpClient::Options client = TRY(or_usage_error(session, client_options(session)));
   const int code =
-      RemoteQuery(session, text, *std::move(client), *std::move(options), *std::move(writer))
-          .run(request_body(text, *range, session.arguments), run);
+      RemoteQuery(session, text, std::move(client), std::move(options), std::move(writer))
+          .run(request_body(text, range, session.arguments), run);
   if (code != kExitOk || !session.arguments.analyze) return code;
   return explain_remote_query(session, text, ExplainTo::kMessages);
 }

@@ -29,11 +29,6 @@
 namespace lynxdb::cli {
 namespace {
 
-int input_error(const Session& session, const Error& error) {
-  session.console.error(error);
-  return error.code == ErrorCode::kInvalidArgument ? kExitUsage : kExitFailure;
-}
-
 // One query from start to end.
 class QueryRun {
  public:
@@ -78,17 +73,14 @@ int QueryRun::run(const std::shared_ptr<const spl2::Query>& query) {
   // Finding the files may take long, too.
   std::optional<QueryWatch> watch(std::in_place,
                                   watch_options(session_, options_.timeout, progress_));
-  const Result<PipeInput> input = resolve_input(session_, options_.now_ns);
-  if (!input.has_value()) return input_error(session_, input.error());
-  Result<std::unique_ptr<output::ByteSink>> sink = open_output(session_, progress_);
-  if (!sink.has_value()) return input_error(session_, sink.error());
-  sink_ = *std::move(sink);
-  Result<> done = start(query, *input);
+  const PipeInput input = TRY(or_input_error(session_, resolve_input(session_, options_.now_ns)));
+  sink_ = TRY(or_input_error(session_, open_output(session_, progress_)));
+  Result<> done = start(query, input);
   if (done.has_value()) {
     watch->attach([this] { running_->cancel(); });
     if (session_.streams.error_is_terminal && !session_.arguments.quiet)
       progress_.show([this](std::string_view time) { return progress_text(time); });
-    done = pump({text_, query.get(), input->listing->files.size() > 1});
+    done = pump({text_, query.get(), input.listing->files.size() > 1});
     progress_.stop();
     watch->detach();
   }
@@ -99,7 +91,7 @@ int QueryRun::run(const std::shared_ptr<const spl2::Query>& query) {
     return report_early_end(session_, watch->interrupted());
   if (!done.has_value()) return report_query_error(console_, done.error(), text_);
   watch.reset();
-  report(*query, *input);
+  report(*query, input);
   return results_ == 0 && session_.arguments.fail_on_empty ? kExitEmpty : kExitOk;
 }
 
@@ -224,22 +216,19 @@ void QueryRun::report_analysis(const spl2::Query& query) const {
 }  // namespace
 
 int run_query(const Session& session, const std::string& text, const RunOptions& run) {
-  const Result<std::string> scoped = in_chosen_index(session, text);
-  if (!scoped.has_value()) return usage_error(session, scoped.error());
+  const std::string scoped = TRY(or_usage_error(session, in_chosen_index(session, text)));
   if (choose_mode(session) == Mode::kServer)
-    return session.arguments.explain ? explain_remote_query(session, *scoped, ExplainTo::kOutput)
-                                     : run_remote_query(session, *scoped, run);
+    return session.arguments.explain ? explain_remote_query(session, scoped, ExplainTo::kOutput)
+                                     : run_remote_query(session, scoped, run);
   if (session.arguments.explain) return explain_query(session, text);
-  Result<query::QueryOptions> options = query_options(session);
-  if (!options.has_value()) return usage_error(session, options.error());
+  query::QueryOptions options = TRY(or_usage_error(session, query_options(session)));
   if (run.allows_writes)
-    options->writer = lookups::directory_writer(session.arguments.lookup_directory.value_or("."));
-  Result<output::WriterOptions> writer = writer_options(session);
-  if (!writer.has_value()) return usage_error(session, writer.error());
+    options.writer = lookups::directory_writer(session.arguments.lookup_directory.value_or("."));
+  output::WriterOptions writer = TRY(or_usage_error(session, writer_options(session)));
   std::shared_ptr<const spl2::Query> query = parse_or_report(session, text);
   if (query == nullptr) return kExitQuery;
   session.console.debug("config file: " + session.settings.config_path());
-  const int code = QueryRun(session, text, run, std::move(*options), std::move(*writer)).run(query);
+  const int code = QueryRun(session, text, run, std::move(options), std::move(writer)).run(query);
   session.unread->report(session.console);  // Now, for `shell` and `watch`.
   return code;
 }
@@ -253,12 +242,10 @@ int run_filtered_query(const Session& session, const std::string& filter,
   translated.arguments.dialect.reset();
   if (filter.empty()) return run_query(translated, commands);
   if (choose_mode(session) == Mode::kServer)
-    return usage_error(session,
-                       {ErrorCode::kInvalidArgument, "this command takes LogQL only for files",
-                        "use lynxdb query --dialect logql"});
-  const Result<> logs =
-      query::refuse_logql_metric_query(filter, spl2::Dialect::kLogql, "this command");
-  if (!logs) return usage_error(session, logs.error());
+    return usage_error(session, "this command takes LogQL only for files",
+                       "use lynxdb query --dialect logql");
+  TRY(or_usage_error(
+      session, query::refuse_logql_metric_query(filter, spl2::Dialect::kLogql, "this command")));
   const std::shared_ptr<const spl2::Query> query = parse_or_report(session, filter);
   if (query == nullptr) return kExitQuery;
   return run_query(translated, spl2::to_text(*query) + "\n" + commands);

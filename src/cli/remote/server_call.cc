@@ -14,37 +14,11 @@ namespace {
 
 Result<client::Response> send(const Session& session, std::string_view method,
                               const std::string& path, std::string_view body) {
-  client::Request request;
-  request.method = method;
-  request.path = path;
-  request.body = body;
+  client::Request request{.method = std::string(method), .path = path, .body = body};
   if (!body.empty()) request.headers.emplace_back("Content-Type", "application/json");
   request.total_max = TRY(time_limit(session.arguments, std::chrono::seconds(30)));
   client::HttpClient client(TRY(client_options(session)));
   return client.send(request);
-}
-
-CallOutcome call(const Session& session, std::string_view method, const std::string& path,
-                 std::string_view body, std::string_view query) {
-  CallOutcome outcome;
-  const Result<client::Response> response = send(session, method, path, body);
-  if (!response.has_value()) {
-    outcome.exit_code = report_failure(session.console, response.error());
-    if (outcome.exit_code == kExitOtherTimeout && !query.empty()) outcome.exit_code = kExitTimeout;
-    return outcome;
-  }
-  if (!response->ok()) {
-    outcome.exit_code =
-        report_refusal(session.console, client::read_server_error(*response), query);
-    return outcome;
-  }
-  outcome.data = response->status == 204 ? "{}" : json_member(response->body, "data");
-  outcome.meta = json_member(response->body, "meta").value_or("{}");
-  if (outcome.data) return outcome;
-  session.console.error("the server's response to " + path.substr(0, path.find('?')) +
-                        " cannot be read");
-  outcome.exit_code = kExitFailure;
-  return outcome;
 }
 
 }  // namespace
@@ -60,26 +34,60 @@ std::string for_team(const Session& session, const std::string& path) {
          "team=" + base::percent_encode(*session.arguments.team);
 }
 
-CallOutcome get_from_server(const Session& session, const std::string& path,
-                            std::string_view query) {
-  return call(session, "GET", path, "", query);
+OrExit<ServerReply> get_from_server(const Session& session, const std::string& path,
+                                    std::string_view query) {
+  return ask_server(session, "GET", path, "", query);
 }
 
-CallOutcome ask_server(const Session& session, std::string_view method, const std::string& path,
-                       std::string_view body, std::string_view query) {
-  return call(session, method, path, body, query);
+OrExit<ServerReply> ask_server(const Session& session, std::string_view method,
+                               const std::string& path, std::string_view body,
+                               std::string_view query) {
+  const Result<client::Response> response = send(session, method, path, body);
+  if (!response) {
+    const ExitCode code = report_failure(session.console, response.error());
+    return std::unexpected(code == kExitOtherTimeout && !query.empty() ? kExitTimeout : code);
+  }
+  if (!response->ok())
+    return std::unexpected(
+        report_refusal(session.console, client::read_server_error(*response), query));
+  const auto data = response->status == 204 ? "{}" : json_member(response->body, "data");
+  if (data) return ServerReply{*data, json_member(response->body, "meta").value_or("{}")};
+  return std::unexpected(command_error(
+      session, "the server's response to " + path.substr(0, path.find('?')) + " cannot be read"));
+}
+
+bool shows_table(const Session& session) {
+  const std::string format = session.arguments.format.value_or("auto");
+  return format == "table" || (format == "auto" && session.streams.output_is_terminal);
+}
+
+int print_text(const Session& session, std::string_view text) {
+  return print_data(session.console, text) ? kExitOk : kExitFailure;
+}
+
+int print_list(const Session& session, const std::vector<std::string>& rows,
+               std::string_view if_none) {
+  if (rows.empty()) session.console.hint(if_none);
+  return print_rows(session, rows);
+}
+
+int print_nested_rows(const Session& session, const std::vector<std::string>& rows) {
+  const std::string format = session.arguments.format.value_or("auto");
+  if (format != "auto" && format != "json" && format != "ndjson") return print_rows(session, rows);
+  std::string lines;
+  for (const std::string& row : rows) lines += row + "\n";
+  return print_text(session, lines);
 }
 
 int print_rows(const Session& session, const std::vector<std::string>& rows,
                const MakeWriter& make) {
-  Result<output::WriterOptions> options = writer_options(session);
-  if (!options.has_value()) return report_failure(session.console, options.error());
-  options->aggregate_result = true;
+  output::WriterOptions options = TRY(or_failure(session, writer_options(session)));
+  options.aggregate_result = true;
   const auto print = [&]() -> Result<> {
     const std::unique_ptr<output::ByteSink> sink = TRY(open_output(session));
     output::OutputBuffer buffer(*sink);
     query::SpillSpace spill(temporary_directory(session), std::uint64_t{1} << 30U);
-    const std::unique_ptr<output::Writer> writer = make(*options, buffer, spill);
+    const std::unique_ptr<output::Writer> writer = make(options, buffer, spill);
     JsonRows batches([&](const event::EventBatch& batch) { return writer->write(batch); });
     const auto write = [&]() -> Result<> {
       for (const std::string& row : rows) TRY(batches.add(row));
@@ -92,8 +100,7 @@ int print_rows(const Session& session, const std::vector<std::string>& rows,
     if (!written.has_value() && !sink->reader_gone()) return written.error();
     return {};
   };
-  const Result<> printed = print();
-  if (!printed.has_value()) return report_failure(session.console, printed.error());
+  TRY(or_failure(session, print()));
   return rows.empty() && session.arguments.fail_on_empty ? kExitEmpty : kExitOk;
 }
 

@@ -4,17 +4,13 @@
 #include <string>
 #include <vector>
 
+#include "cli/exit_code.h"
 #include "cli/session.h"
 
 namespace lynxdb::cli {
 
-struct KnownFields {
-  std::vector<std::string> names;
-  int exit_code = 0;  // Of a failure, which was reported.
-};
-
 // Asks the server, or looks at the first events of the files: so it also tells at once when there
 // is nothing to ask.
-KnownFields find_fields(const Session& session);
+OrExit<std::vector<std::string>> find_fields(const Session& session);
 
 }  // namespace lynxdb::cli

@@ -7,8 +7,8 @@
 #include <cmath>
 #include <ctime>
 
+#include "cli/terminal/console.h"
 #include "query/output/number_text.h"
-#include "query/output/terminal_text.h"
 #include "query/output/utf8.h"
 
 namespace lynxdb::cli::status {
@@ -22,11 +22,7 @@ std::string scaled(double value, double step, const std::array<std::string_view,
 
 }  // namespace
 
-std::string printable(const Json& string) {
-  std::string visible;
-  output::append_visible_text(string.text(), "", visible);
-  return visible;
-}
+std::string printable(const Json& string) { return visible_text(string.text()); }
 
 std::optional<std::int64_t> time_ns_of(const Json& string) {
   std::tm parts{};
@@ -55,6 +51,13 @@ std::string readable_seconds(double seconds) {
 }
 
 std::string readable_percent(double percent) { return fmt::format("{:.0f}%", percent); }
+
+std::string quota_warning(const Json& quota) {
+  return "the " + quota["kind"].text() + " '" + quota["name"].text() +
+         (quota["state"].text() == "throttled"
+              ? "' is over its ingest_rate"
+              : "' has used " + quota["percent"].compact() + "% of its daily_bytes");
+}
 
 std::string joined(const std::vector<std::string>& parts, std::string_view separator) {
   std::string text;

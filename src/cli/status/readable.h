@@ -23,6 +23,9 @@ std::string readable_count(double count);      // "12,345", "12.3M"
 std::string readable_seconds(double seconds);  // "45s", "3h 20m"
 std::string readable_percent(double percent);  // "25%"
 
+// Of a quota in /usage that is not in the state `ok`.
+std::string quota_warning(const Json& quota);
+
 std::string joined(const std::vector<std::string>& parts, std::string_view separator);
 // Lines of at most `width` columns, broken at spaces where possible.
 std::vector<std::string> wrapped(std::string_view text, std::size_t width);

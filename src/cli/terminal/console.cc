@@ -16,14 +16,7 @@ namespace lynxdb::cli {
 namespace {
 
 void write_message(std::string message) {
-  message = auth::redacted(std::move(message));
-  std::string_view rest = message;
-  while (!rest.empty()) {
-    const ssize_t written = ::write(STDERR_FILENO, rest.data(), rest.size());
-    if (written < 0 && errno == EINTR) continue;
-    if (written <= 0) return;  // Nobody left to tell.
-    rest.remove_prefix(static_cast<std::size_t>(written));
-  }
+  write_standard_error(auth::redacted(std::move(message)));
 }
 
 void write_line(std::string_view text) {
@@ -112,11 +105,23 @@ bool print_colored_data(const Console& console, std::string_view text) {
   return write_data(console, text, output::OwnColors::kKept);
 }
 
-std::string for_standard_error(std::string_view text) {
-  if (::isatty(STDERR_FILENO) != 1) return std::string(text);
+std::string visible_text(std::string_view text, std::string_view kept) {
   std::string visible;
-  output::append_visible_text(text, "\n\t", visible);
+  output::append_visible_text(text, kept, visible);
   return visible;
+}
+
+void write_standard_error(std::string_view bytes) {
+  while (!bytes.empty()) {
+    const ssize_t written = ::write(STDERR_FILENO, bytes.data(), bytes.size());
+    if (written < 0 && errno == EINTR) continue;
+    if (written <= 0) return;  // Nobody left to tell.
+    bytes.remove_prefix(static_cast<std::size_t>(written));
+  }
+}
+
+std::string for_standard_error(std::string_view text) {
+  return ::isatty(STDERR_FILENO) == 1 ? visible_text(text, "\n\t") : std::string(text);
 }
 
 }  // namespace lynxdb::cli

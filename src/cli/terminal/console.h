@@ -50,7 +50,11 @@ bool print_data(const Console& console, std::string_view text);
 // The same for text with our own colours, in which the ESC bytes of data are already escaped.
 bool print_colored_data(const Console& console, std::string_view text);
 
+// With control characters as escapes, except those in `kept`.
+std::string visible_text(std::string_view text, std::string_view kept = "");
 // `text` as it may be written to standard error: escaped if that is a terminal.
 std::string for_standard_error(std::string_view text);
+// Neither escapes nor masks. Failures are ignored.
+void write_standard_error(std::string_view bytes);
 
 }  // namespace lynxdb::cli

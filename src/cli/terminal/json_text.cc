@@ -5,7 +5,7 @@
 #include "cli/exit_code.h"
 #include "cli/remote/server_call.h"
 #include "cli/terminal/result_output.h"
-#include "data/event/value.h"
+#include "data/event/json_writer.h"
 #include "platform/base/json.h"
 
 namespace lynxdb::cli {
@@ -49,16 +49,14 @@ void outline(const Json& value, int depth, std::string& out) {
 }
 
 // {"a":{"b":1}} as {"a.b":1}.
-void flatten(const Json& value, const std::string& name, int depth, std::string& out) {
+void flatten(const Json& value, const std::string& name, int depth, event::JsonWriter& out) {
   if (depth < kDepthMax && value.is_object()) {
     const std::string prefix = name.empty() ? "" : name + ".";
     for (const Json& member : value.members())
       flatten(member, prefix + std::string(member.name()), depth + 1, out);
     return;
   }
-  out += out.empty() ? '{' : ',';
-  event::append_json_string(name, out);
-  out += ":" + value.compact();
+  out.name(name).raw(value.compact());
 }
 
 }  // namespace
@@ -79,7 +77,7 @@ std::vector<std::string> json_elements(std::string_view json) {
 }
 
 std::vector<std::string> json_items(std::string_view object, std::string_view name) {
-  return json_elements(json_member(object, name).value_or("[]"));
+  return json_elements(Json(object)[name].source());
 }
 
 std::string json_outline(std::string_view json) {
@@ -93,17 +91,16 @@ std::string json_outline(std::string_view json) {
 }
 
 int print_object(const Session& session, const std::string& json) {
-  const Result<output::WriterOptions> options = writer_options(session);
-  if (!options.has_value()) return usage_error(session, options.error());
-  const bool for_people = options->terminal && options->format == output::OutputFormat::kAuto;
-  const bool as_json = options->format == output::OutputFormat::kAuto ||
-                       options->format == output::OutputFormat::kJson ||
-                       options->format == output::OutputFormat::kNdjson;
-  if (for_people) return print_data(session.console, json_outline(json)) ? kExitOk : kExitFailure;
-  if (as_json) return print_data(session.console, json + "\n") ? kExitOk : kExitFailure;
-  std::string row;
+  const output::WriterOptions options = TRY(or_usage_error(session, writer_options(session)));
+  const bool for_people = options.terminal && options.format == output::OutputFormat::kAuto;
+  const bool as_json = options.format == output::OutputFormat::kAuto ||
+                       options.format == output::OutputFormat::kJson ||
+                       options.format == output::OutputFormat::kNdjson;
+  if (for_people) return print_text(session, json_outline(json));
+  if (as_json) return print_text(session, json + "\n");
+  event::JsonObject row;
   if (const Json root(json); !root.is_missing()) flatten(root, "", 0, row);
-  return print_rows(session, {row.empty() ? "{}" : row + "}"});
+  return print_rows(session, {row.finish()});
 }
 
 }  // namespace lynxdb::cli

@@ -129,6 +129,18 @@ Result<std::unique_ptr<output::ByteSink>> open_delimited(const Session& session,
 
 }  // namespace
 
+MakeWriter into(std::function<void(const event::EventBatch&)> take) {
+  struct Taker final : output::Writer {
+    Result<> write(const event::EventBatch& batch) override {
+      on_batch(batch);
+      return {};
+    }
+    std::function<void(const event::EventBatch&)> on_batch;
+  } taker;
+  taker.on_batch = std::move(take);
+  return [taker](auto&&...) { return std::make_unique<Taker>(taker); };
+}
+
 bool writes_to_standard_output(const Session& session) {
   return !session.arguments.output || *session.arguments.output == "-";
 }

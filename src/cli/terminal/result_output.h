@@ -20,6 +20,9 @@ struct ExportFlags {
 using MakeWriter = std::function<std::unique_ptr<output::Writer>(
     const output::WriterOptions&, output::OutputBuffer&, query::SpillSpace&)>;
 
+// Prints nothing: each batch goes to `take`.
+MakeWriter into(std::function<void(const event::EventBatch&)> take);
+
 bool writes_to_standard_output(const Session& session);
 
 // Errors: kInvalidArgument (no such format, or one that does not go with another flag).

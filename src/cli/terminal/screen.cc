@@ -6,9 +6,8 @@
 #include <algorithm>
 #include <string>
 
+#include "cli/status/readable.h"
 #include "platform/base/units.h"
-#include "query/output/terminal_text.h"
-#include "query/output/utf8.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -17,10 +16,7 @@ using std::chrono::milliseconds;
 
 // Cut to the terminal: what wraps would push the rest out of its place.
 std::string screen_line(std::string_view text, std::size_t width) {
-  std::string line;
-  output::append_visible_text(text, "", line);
-  if (output::display_width(line) <= width) return line;
-  return std::string(output::prefix_of_width(line, width - 1)) + "…";
+  return status::clipped(visible_text(text), width);
 }
 
 // The answer under a line that says what it is, from the top left corner on.

@@ -29,6 +29,7 @@ lynxdb_module(event NO_TSAN
           time/date_order_test.cc time/time_zone_test.cc time/clock_lines_test.cc time/log_dates_test.cc
           parse/cri_line_test.cc parse/time_fields_test.cc parse/wrapper_test.cc
           parse/raw_filter_test.cc parse/text_rules_test.cc parse/rare_forms_test.cc json_spacing_test.cc
+          json_writer_test.cc
           parse/origin_fields_test.cc line_envelope_test.cc parse/exported_event_test.cc
           parse/whole_events_test.cc stream_times_test.cc
   DEPS    base

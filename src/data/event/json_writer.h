@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "data/event/value.h"
 
@@ -96,6 +97,22 @@ class JsonWriter {
 
   std::string& out_;
   bool needs_comma_ = false;
+};
+
+// A writer with its own text, inside an object that is open from the start.
+class JsonObject : public JsonWriter {
+ public:
+  JsonObject() : JsonWriter(text_) { begin_object(); }
+  JsonObject(const JsonObject&) = delete;
+
+  // Closes the object. Call it once, last.
+  std::string finish() {
+    end_object();
+    return std::move(text_);
+  }
+
+ private:
+  std::string text_;
 };
 
 }  // namespace lynxdb::event

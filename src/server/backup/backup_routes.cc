@@ -93,9 +93,8 @@ Result<Response> BackupApi::verify(const Request& request, const LiveStore& stor
   wanted.after = TRY(number_or_zero(request, "after"));
   wanted.quick = TRY(flag_parameter(request, "quick"));
   const backup::VerifyPage page = TRY(backup::verify_segments(store, wanted));
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object().member("segments", page.segments).member("bytes", page.size_bytes);
+  event::JsonObject out;
+  out.member("segments", page.segments).member("bytes", page.size_bytes);
   out.member("remaining_segments", page.remaining_segments);
   out.member("remaining_bytes", page.remaining_bytes).member("last_id", page.last_id);
   if (!page.completeness) out.member("incomplete", page.completeness.error().message);
@@ -106,8 +105,8 @@ Result<Response> BackupApi::verify(const Request& request, const LiveStore& stor
     out.member("recoverable_events", found.recoverable_events);
     out.member("crc32c", found.segment->crc32c).end_object();
   }
-  out.end_array().end_object();
-  return data_response(text);
+  out.end_array();
+  return data_response(out.finish());
 }
 
 Result<Response> BackupApi::put_part(const Request& request, const LiveStore& store) {

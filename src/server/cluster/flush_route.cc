@@ -1,12 +1,11 @@
-#include "server/cluster/flush_route.h"
-
+// POST /api/v1/cluster/flush, which a single server has too.
 #include <fmt/format.h>
-
-#include <utility>
 
 #include "consensus/metadata/state.h"
 #include "platform/base/units.h"
+#include "server/routes/route_queue.h"
 #include "server/routes/routes.h"
+#include "services/messages/change_barrier.h"
 
 namespace lynxdb::server {
 namespace {
@@ -29,15 +28,12 @@ Result<Response> flush_response(const services::FlushAll& flush, const Request& 
 void add_flush_route(Router& router, const services::FlushAll& flush,
                      const messages::ChangeBarrier& barrier, base::ThreadPool& work) {
   const auto handler = [flush, &barrier, &work](const ExchangePtr& exchange) {
-    const bool is_queued = work.try_submit([flush, &barrier, exchange] {
-      if (exchange->cancelled()) return;
-      Result<Response> response = flush_response(flush, exchange->request());
-      if (response) barrier.await_nodes();
-      exchange->respond(response ? *std::move(response) : error_response(response.error()));
+    answer_on(work, "flushes", exchange, [flush, &barrier, exchange]() -> Result<Response> {
+      if (exchange->cancelled()) return Error{ErrorCode::kCancelled, "the client disconnected"};
+      Response response = TRY(flush_response(flush, exchange->request()));
+      barrier.await_nodes();
+      return response;
     });
-    if (!is_queued)
-      exchange->respond(
-          error_response(Error{ErrorCode::kOverloaded, "too many flushes are waiting"}));
   };
   router.add({.method = Method::kPost,
               .pattern = "/api/v1/cluster/flush",

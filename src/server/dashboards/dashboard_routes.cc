@@ -1,5 +1,4 @@
-#include "server/dashboards/dashboard_routes.h"
-
+// /api/v1/dashboards: the catalog's dashboards in parsed form, and the built-in ones.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -9,11 +8,14 @@
 #include <utility>
 #include <vector>
 
+#include "consensus/metadata/metadata_store.h"
 #include "data/event/json_writer.h"
 #include "data/event/time/civil.h"
 #include "server/auth/named_audience.h"
+#include "server/definitions/definition_routes.h"
 #include "server/query/internal_query.h"
 #include "server/routes/route_queue.h"
+#include "server/routes/routes.h"
 #include "services/auth/audience.h"
 #include "services/auth/caller.h"
 #include "services/catalog/kinds/dashboard.h"
@@ -91,15 +93,14 @@ Result<Response> dashboard_response(const Request& request, const DashboardText&
     response.body = source.text;
   } else {
     const dashboards::Dashboard dashboard = TRY(catalog::read_dashboard(source.text));
-    std::string json;
-    event::JsonWriter out(json);
-    write_dashboard_origin(out.begin_object().member("name", dashboard.name), source);
+    event::JsonObject out;
+    write_dashboard_origin(out.member("name", dashboard.name), source);
     out.member("text", source.text).name("spec").raw(to_json(dashboard));
     out.name("filter_queries").begin_object();
     for (const std::string& field : dashboard.filters)
       out.member(field, filter_values_query(dashboard, field));
-    out.end_object().name("warnings").strings(source.warnings).end_object();
-    response = data_response(json);
+    out.end_object().name("warnings").strings(source.warnings);
+    response = data_response(out.finish());
   }
   response.headers.add("Vary", "Accept");
   if (source.revision != 0) response.headers.add("ETag", fmt::format("\"{}\"", source.revision));
@@ -137,20 +138,20 @@ class DashboardRoutes {
   // Nullopt: the handler has passed the exchange on.
   using Answer = Result<std::optional<Response>>;
 
-  DashboardRoutes(Api& api, DashboardStore store) : api_(api), store_(std::move(store)) {}
+  explicit DashboardRoutes(Api& api) : api_(api) {}
 
   Answer list(const ExchangePtr& exchange) const {
     const Request& request = exchange->request();
     const std::string_view builtin = request.query.get("builtin");
     if (!builtin.empty() && builtin != "true" && builtin != "false" && builtin != "all")
       return Error{ErrorCode::kInvalidArgument, "builtin must be true, false or all"};
-    if (store_.catch_up) store_.catch_up();  // Without a quorum, reads use this node's state.
+    if (api_.catch_up) api_.catch_up();  // Without a quorum, reads use this node's state.
     const auth::Access access(request.caller.get());
-    const NamedDashboards stored = visible_dashboards(store_.metadata.state()->records, access);
+    const NamedDashboards stored = visible_dashboards(api_.metadata->state()->records, access);
     if (builtin == "false" || builtin == "all")
       return std::optional(
           list_response(stored, [&](const std::string& /*query*/) { return builtin == "all"; }));
-    api_.query.submit(exchange, api_.query.limits().sync_timeout,
+    api_.query.answer(exchange,
                       [stored, sees_all = access.sees_all](queries::QueryContext& context) {
                         const auto has_rows = probe_recent_events(context);
                         // Asking for _usage would put a refusal in the audit log of a restricted
@@ -169,7 +170,7 @@ class DashboardRoutes {
     const std::string_view name = request.path_parameters.get("name");
     const dashboards::Builtin* const builtin = dashboards::find_builtin(name);
     if (builtin == nullptr) {
-      const metadata::Records records = store_.metadata.state()->records;
+      const metadata::Records records = api_.metadata->state()->records;
       std::set<std::string> owners;
       for (const metadata::RecordPtr& other : records.list(kDashboardKind.name))
         if (other->name == name) owners.insert(other->audience);
@@ -187,7 +188,7 @@ class DashboardRoutes {
                              {.text = text.value_or(builtin->default_text()), .is_builtin = true});
       return response ? *std::move(response) : dashboard_failure(response.error());
     };
-    api_.query.submit(exchange, api_.query.limits().sync_timeout, answer);
+    api_.query.answer(exchange, answer);
     return std::optional<Response>();
   }
 
@@ -197,7 +198,7 @@ class DashboardRoutes {
     const catalog::Definition definition =
         TRY(catalog::read_definition({&kDashboardKind, 1}, {request.body_view()}));
     const std::string audience =
-        TRY(store_.definitions.audience_to_change(request, kDashboardKind, /*may_create=*/true));
+        TRY(api_.definitions->audience_to_change(request, kDashboardKind, /*may_create=*/true));
     const metadata::RecordPtr before = find(request, audience);
     DashboardText saved{.text = definition.text, .warnings = definition.warnings};
     if (request.headers.get("Content-Type").starts_with("application/json")) {
@@ -208,7 +209,7 @@ class DashboardRoutes {
             "the others");
     }
     if (TRY(is_protected(request, before))) return std::optional(managed_by_apply());
-    Response stored = TRY(store_.definitions.put(as_definition(request, saved.text)));
+    Response stored = TRY(api_.definitions->put(as_definition(request, saved.text)));
     if (stored.status != 200) return std::optional(std::move(stored));
     if (const std::string_view tag = stored.headers.get("ETag"); !tag.empty())
       std::from_chars(tag.data() + 1, tag.data() + tag.size(), saved.revision);
@@ -223,18 +224,17 @@ class DashboardRoutes {
     const Request& request = exchange->request();
     if (request.caller != nullptr) TRY(request.caller->require(kDashboardKind.write));
     const std::string audience =
-        TRY(store_.definitions.audience_to_change(request, kDashboardKind, /*may_create=*/false));
+        TRY(api_.definitions->audience_to_change(request, kDashboardKind, /*may_create=*/false));
     if (TRY(is_protected(request, find(request, audience))))
       return std::optional(managed_by_apply());
-    return std::optional(TRY(store_.definitions.remove(as_definition(request, ""))));
+    return std::optional(TRY(api_.definitions->remove(as_definition(request, ""))));
   }
 
  private:
   static Response list_response(const NamedDashboards& stored,
                                 const dashboards::Builtin::HasRows& has_rows) {
-    std::string json;
-    event::JsonWriter out(json);
-    out.begin_object().name("dashboards").begin_array();
+    event::JsonObject out;
+    out.name("dashboards").begin_array();
     for (const auto& [name, record] : stored)
       write_dashboard_item(out, name, stored_dashboard(*record));
     for (const dashboards::Builtin& builtin : dashboards::builtins()) {
@@ -242,24 +242,24 @@ class DashboardRoutes {
       if (const std::optional<std::string> text = builtin.fitting_text(has_rows))
         write_dashboard_item(out, builtin.name, {.text = *text, .is_builtin = true});
     }
-    out.end_array().end_object();
-    return data_response(json);
+    out.end_array();
+    return data_response(out.finish());
   }
 
   metadata::RecordPtr find(const Request& request, const std::string& audience) const {
-    return store_.metadata.state()->records.find(kDashboardKind.name,
-                                                 request.path_parameters.get("name"), audience);
+    return api_.metadata->state()->records.find(kDashboardKind.name,
+                                                request.path_parameters.get("name"), audience);
   }
 
   Result<metadata::RecordPtr> find_to_read(const Request& request) const {
-    if (store_.catch_up) store_.catch_up();
+    if (api_.catch_up) api_.catch_up();
     const auth::Access access(request.caller.get());
     if (const std::optional<std::string> named = TRY(named_audience(request))) {
       metadata::RecordPtr record = find(request, *named);
       if (access.sees(*named) || (record && catalog::is_shared(*record))) return record;
       return foreign_audience(access, *named);
     }
-    const NamedDashboards all = visible_dashboards(store_.metadata.state()->records, access);
+    const NamedDashboards all = visible_dashboards(api_.metadata->state()->records, access);
     const auto found = all.find(request.path_parameters.get("name"));
     return found == all.end() ? nullptr : found->second;
   }
@@ -291,13 +291,12 @@ class DashboardRoutes {
   }
 
   Api& api_;
-  const DashboardStore store_;
 };
 
 }  // namespace
 
-void add_dashboard_routes(Router& router, Api& api, DashboardStore store) {
-  const auto routes = std::make_shared<const DashboardRoutes>(api, std::move(store));
+void add_dashboard_routes(Router& router, Api& api) {
+  const auto routes = std::make_shared<const DashboardRoutes>(api);
   const auto add = [&](Method method, const std::string& path,
                        DashboardRoutes::Answer (DashboardRoutes::*handle)(const ExchangePtr&) const,
                        std::vector<std::string_view> parameters) {

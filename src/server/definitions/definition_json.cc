@@ -8,9 +8,8 @@
 namespace lynxdb::server {
 
 std::string definition_json(const metadata::Record& record) {
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object().member("kind", record.kind).member("name", record.name);
+  event::JsonObject out;
+  out.member("kind", record.kind).member("name", record.name);
   out.member("revision", record.revision).member("from_apply", record.from_apply);
   if (!record.audience.empty()) out.member("audience", record.audience);
   // Roles have no audience: their text names the team.
@@ -22,24 +21,18 @@ std::string definition_json(const metadata::Record& record) {
   write_owner(out, record.audience, owner);
   if (owner.is_shared) out.member("shared", true);
   if (owner.is_paused) out.member("paused", true);
-  out.member("text", record.body).end_object();
-  return text;
+  out.member("text", record.body);
+  return out.finish();
 }
 
 std::string definition_plan_json(const catalog::Plan& plan, std::string_view audience,
                                  bool dry_run) {
   using Action = catalog::Change::Action;
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object().member("dry_run", dry_run).member("destructive", plan.is_destructive);
+  event::JsonObject out;
+  out.member("dry_run", dry_run).member("destructive", plan.is_destructive);
   auth::write_owner(out, audience, {});
-  out.member("plan", plan.fingerprint())
-      .name("notes")
-      .strings(plan.notes)
-      .name("warnings")
-      .begin_array();
-  for (const std::string& warning : plan.warnings) out.string(warning);
-  out.end_array().name("changes").begin_array();
+  out.member("plan", plan.fingerprint()).name("notes").strings(plan.notes);
+  out.name("warnings").strings(plan.warnings).name("changes").begin_array();
   for (const catalog::Change& change : plan.changes) {
     out.begin_object().member("kind", change.kind->name).member("name", change.name);
     out.member("action", to_string(change.action)).member("revision", change.revision);
@@ -49,8 +42,8 @@ std::string definition_plan_json(const catalog::Plan& plan, std::string_view aud
       out.member("reason", change.reason);
     out.end_object();
   }
-  out.end_array().end_object();
-  return text;
+  out.end_array();
+  return out.finish();
 }
 
 Result<std::vector<catalog::SourceFile>> read_definition_files(std::string_view body) {

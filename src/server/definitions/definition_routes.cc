@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <set>
 #include <utility>
 
@@ -72,17 +73,9 @@ catalog::CheckedFiles check_unless_abandoned(catalog::Kinds kinds,
 }
 
 std::string_view audited_change_name(const catalog::Edit& edit, const catalog::Change& change) {
-  switch (edit.handover) {
-    case catalog::Edit::Handover::kAdopt:
-      return "adopt";
-    case catalog::Edit::Handover::kShare:
-      return "share";
-    case catalog::Edit::Handover::kUnshare:
-      return "unshare";
-    case catalog::Edit::Handover::kNone:
-      break;
-  }
-  return to_string(change.action);
+  constexpr std::array kHandovers = {"", "adopt", "share", "unshare"};
+  if (edit.handover == catalog::Edit::Handover::kNone) return to_string(change.action);
+  return kHandovers.at(static_cast<std::size_t>(edit.handover));
 }
 
 void add_revision_tag(std::uint64_t revision, Response& response) {
@@ -407,18 +400,13 @@ void DefinitionRoutes::add_to(Router& router, RouteQueue& work) {
   const auto add = [&](Method method, const std::string& path,
                        Result<Response> (DefinitionRoutes::*handle)(const Request&),
                        std::vector<std::string_view> parameters) {
-    const auto handler = [this, &work, handle](const ExchangePtr& exchange) {
-      work.submit(exchange, [this, handle, exchange] {
-        Result<Response> response = (this->*handle)(exchange->request());
-        exchange->respond(response ? *std::move(response) : request_failure(response.error()));
-      });
-    };
+    const auto answer = [this, handle](Exchange& each) { return (this->*handle)(each.request()); };
     const bool is_edit = handle == &DefinitionRoutes::put || handle == &DefinitionRoutes::remove ||
                          handle == &DefinitionRoutes::undo;  // change() looks at what these do.
     router.add({.method = method,
                 .pattern = "/api/v1/definitions" + path,
                 .needs = auth::Permission::kQuery,  // The handlers add what each kind requires.
-                .handler = handler,
+                .handler = work.answering(answer, request_failure),
                 .body_bytes_max = method == Method::kPut ? kApplyBodyBytesMax : 0,
                 .cancellable = method == Method::kGet,
                 .parameters = std::move(parameters),
@@ -426,16 +414,11 @@ void DefinitionRoutes::add_to(Router& router, RouteQueue& work) {
   };
   for (const char* path : {"", "/{kind}"})
     add(Method::kGet, path, &DefinitionRoutes::list, {"all", "team", "limit", "offset"});
-  const auto apply_files = [this, &work](const ExchangePtr& exchange) {
-    work.submit(exchange, [this, exchange] {
-      Result<Response> response = apply(exchange->request(), exchange.get());
-      exchange->respond(response ? *std::move(response) : request_failure(response.error()));
-    });
-  };
+  const auto apply_files = [this](Exchange& each) { return apply(each.request(), &each); };
   router.add({.method = Method::kPut,
               .pattern = "/api/v1/definitions",
               .needs = auth::Permission::kQuery,
-              .handler = apply_files,
+              .handler = work.answering(apply_files, request_failure),
               .body_bytes_max = kApplyBodyBytesMax,
               .cancellable = true,
               .parameters = {{"dry_run", "prune", "plan", "team", "dialect"}},

@@ -40,13 +40,12 @@ std::vector<catalog::EarlierVersion> addressed_versions(const Request& request,
 
 std::string earlier_version_json(const catalog::EarlierVersion& version) {
   const auth::Ownership owner = auth::decode_ownership(version.record->ownership);
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object().member("revision", version.revision);
+  event::JsonObject out;
+  out.member("revision", version.revision);
   write_owner(out, version.record->audience, owner);
   if (owner.saved_ns != 0) out.member("saved_at", event::ValueView::timestamp(owner.saved_ns));
-  out.member("text", version.record->body).end_object();
-  return text;
+  out.member("text", version.record->body);
+  return out.finish();
 }
 
 }  // namespace

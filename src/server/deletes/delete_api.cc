@@ -13,6 +13,7 @@
 #include "server/http/errors.h"
 #include "server/http/exchange.h"
 #include "server/routes/list_response.h"
+#include "server/routes/route_queue.h"
 #include "services/auth/caller.h"
 
 namespace lynxdb::server {
@@ -54,12 +55,10 @@ Result<> require_addressed_delete(deletes::DeleteService& service, const Request
 // `other_indexes` is JSON, or empty.
 std::string delete_meta(const std::vector<std::string>& silent_nodes,
                         std::string_view other_indexes = {}) {
-  std::string meta;
-  event::JsonWriter out(meta);
-  out.begin_object().name("silent_nodes").strings(silent_nodes);
+  event::JsonObject out;
+  out.name("silent_nodes").strings(silent_nodes);
   if (!other_indexes.empty()) out.name("other_indexes").raw(other_indexes);
-  out.end_object();
-  return meta;
+  return out.finish();
 }
 
 }  // namespace
@@ -103,13 +102,8 @@ void DeleteApi::add_routes(Router& router) {
 }
 
 void DeleteApi::submit(Action action, const ExchangePtr& exchange) {
-  const bool is_taken = work_.try_submit([this, action, exchange] {
-    Result<Response> response = (this->*action)(exchange->request());
-    exchange->respond(response ? *std::move(response) : error_response(response.error()));
-  });
-  if (!is_taken)
-    exchange->respond(error_response(
-        Error{ErrorCode::kOverloaded, "too many requests about deletes are waiting"}));
+  answer_on(work_, "requests about deletes", exchange,
+            [this, action, exchange] { return (this->*action)(exchange->request()); });
 }
 
 Response DeleteApi::create(queries::QueryContext& context, const Request& request) {

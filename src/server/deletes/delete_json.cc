@@ -83,9 +83,8 @@ void write_delete_filter(event::JsonWriter& out, const metadata::DeleteFilter& f
 std::string delete_json(const metadata::State& state, const metadata::Delete& entry,
                         DeleteDetail detail, const auth::Caller* caller) {
   const bool is_done = entry.phase == DeletePhase::kDone;
-  std::string json;
-  event::JsonWriter out(json);
-  out.begin_object().member("id", entry.id).member("index", entry.filter.index);
+  event::JsonObject out;
+  out.member("id", entry.id).member("index", entry.filter.index);
   out.member("status", delete_status(entry));
   write_delete_filter(out, entry.filter);
   out.member("requested_by", entry.requested_by);
@@ -112,8 +111,7 @@ std::string delete_json(const metadata::State& state, const metadata::Delete& en
                  "event under the list's other elements");
     out.end_object();
   }
-  out.end_object();
-  return json;
+  return out.finish();
 }
 
 }  // namespace lynxdb::server

@@ -213,9 +213,8 @@ Result<std::string> preview_delete(queries::QueryContext& context,
                                    const metadata::DeleteFilter& filter,
                                    const deletes::Eraser& eraser, const metadata::State& state,
                                    const auth::Caller* caller) {
-  std::string json;
-  event::JsonWriter out(json);
-  out.begin_object().member("dry_run", true).member("index", filter.index);
+  event::JsonObject out;
+  out.member("dry_run", true).member("index", filter.index);
   write_delete_filter(out, filter);
   Result<std::uint64_t> visible = count_delete_matches(context, filter);
   if (!visible && ran_out_of_time(context, visible.error()))
@@ -250,8 +249,7 @@ Result<std::string> preview_delete(queries::QueryContext& context,
   for (const std::string& hint : samples->hints()) out.string(hint);
   out.end_array().name("other_indexes").raw(matches_in_other_indexes(context, filter));
   write_affected_views(out, state.records, caller, filter);
-  out.end_object();
-  return json;
+  return out.finish();
 }
 
 }  // namespace lynxdb::server

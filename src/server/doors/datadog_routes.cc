@@ -48,9 +48,7 @@ Response datadog_refusal(const Request&, const ApiError& error) {
 }
 
 void confirm_datadog_key(const ExchangePtr& exchange) {
-  Response response;
-  response.body = R"({"valid":true})";
-  exchange->respond(std::move(response));
+  exchange->respond({.body = R"({"valid":true})"});
 }
 
 }  // namespace

@@ -27,9 +27,7 @@ constexpr std::string_view kHecBases[] = {"/services/collector", "/api/v1/ingest
                                           "/api/v1/hec", "/api/v1/compat/hec"};
 
 Response hec_response(const hec::Answer& answer) {
-  Response response;
-  response.status = hec::status_of(answer.code);
-  response.body = hec::json_of(answer);
+  Response response{.status = hec::status_of(answer.code), .body = hec::json_of(answer)};
   if (answer.code == hec::Code::kUnhealthy) response.headers.add("Retry-After", "1");
   return response;
 }
@@ -124,9 +122,7 @@ class HecCall {
     if (body.size == 0) return answer({hec::Code::kNoData});
     Result<std::string> json = acks_->answer(channel_, body.view());
     if (!json) return refuse(api_error(json.error()));
-    Response response;
-    response.body = *std::move(json);
-    exchange_->respond(std::move(response));
+    exchange_->respond({.body = *std::move(json)});
   }
 
   void refuse(const ApiError& error) const {

@@ -22,11 +22,8 @@ namespace {
 constexpr std::string_view kJournalType = "application/vnd.fdo.journal";
 
 Response journal_text(int status, std::string text) {
-  Response response;
-  response.status = status;
-  response.content_type = kPlainText;
-  response.body = std::move(text) + '\n';
-  return response;
+  return {
+      .status = status, .content_type = std::string(kPlainText), .body = std::move(text) + '\n'};
 }
 
 // The client writes the body to its log.

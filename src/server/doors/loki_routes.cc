@@ -9,9 +9,7 @@ namespace lynxdb::server {
 namespace {
 
 Response loki_response(int status, std::string_view line) {
-  Response response;
-  response.status = status;
-  response.content_type = kPlainText;
+  Response response{.status = status, .content_type = std::string(kPlainText)};
   if (!line.empty()) response.body = std::string(line) + '\n';
   return response;
 }

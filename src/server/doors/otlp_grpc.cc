@@ -9,7 +9,6 @@
 #include <limits>
 #include <string>
 #include <thread>
-#include <vector>
 
 #include "platform/base/mutex.h"
 #include "server/doors/grpc_acceptor.h"

@@ -17,12 +17,10 @@ protocols::otlp::Encoding otlp_encoding(const Request& request) {
 
 // Clients compare the type with their own as a whole, so it has no charset.
 Response otlp_response(const Request& request, int status, std::string body) {
-  Response response;
-  response.status = status;
-  response.content_type =
-      otlp_encoding(request) == protocols::otlp::Encoding::kJson ? "application/json" : kProtobuf;
-  response.body = std::move(body);
-  return response;
+  const bool is_json = otlp_encoding(request) == protocols::otlp::Encoding::kJson;
+  return {.status = status,
+          .content_type = std::string(is_json ? "application/json" : kProtobuf),
+          .body = std::move(body)};
 }
 
 Result<> decode_otlp(const Request& request, std::string_view body,

@@ -66,13 +66,11 @@ Result<> EventStream::send(std::string_view name, std::string_view data, std::st
 
 std::string EventStream::heartbeat(std::string_view id, std::string_view waits_for) {
   last_beat_ = clock_.monotonic();
-  std::string data;
-  event::JsonWriter out(data);
-  out.begin_object().member("ts", event::ValueView::timestamp(clock_.wall_ns()));
+  event::JsonObject out;
+  out.member("ts", event::ValueView::timestamp(clock_.wall_ns()));
   if (!waits_for.empty()) out.member("waits_for", waits_for);
-  out.end_object();
   std::string event;
-  append_event("heartbeat", data, id, event);
+  append_event("heartbeat", out.finish(), id, event);
   return event;
 }
 
@@ -119,13 +117,11 @@ void EventStream::finish() {
     // Grafana and logcli reconnect only if there is no close frame.
     if (failure) (void)body_->write(close_message(*failure));  // Else there is nobody to tell.
   } else if (failure) {
-    std::string data;
-    event::JsonWriter out(data);
-    out.begin_object().member("code", failure->code).member("message", failure->message);
+    event::JsonObject out;
+    out.member("code", failure->code).member("message", failure->message);
     if (!failure->suggestion.empty()) out.member("suggestion", failure->suggestion);
-    out.end_object();
     std::string event;
-    append_event("error", auth::redacted(std::move(data)), "", event);
+    append_event("error", auth::redacted(out.finish()), "", event);
     (void)body_->write(std::move(event));  // Else there is nobody to tell.
   }
   if (is_open_) Gate::audit_result(request());

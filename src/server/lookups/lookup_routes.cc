@@ -1,5 +1,4 @@
-#include "server/lookups/lookup_routes.h"
-
+// /api/v1/lookups (docs/guide/lookups.md).
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -22,6 +21,7 @@
 #include "server/routes/long_request.h"
 #include "server/routes/revision_conditions.h"
 #include "server/routes/route_queue.h"
+#include "server/routes/routes.h"
 #include "services/auth/caller.h"
 #include "services/catalog/sharing.h"
 #include "services/messages/change_barrier.h"
@@ -33,9 +33,8 @@ namespace {
 using metadata::LookupTable;
 
 std::string lookup_table_json(const LookupTable& table) {
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object().member("name", table.name).member("rows", table.rows);
+  event::JsonObject out;
+  out.member("name", table.name).member("rows", table.rows);
   out.member("size_bytes", table.size_bytes)
       .name("columns")
       .strings(table.first_columns)
@@ -46,8 +45,7 @@ std::string lookup_table_json(const LookupTable& table) {
   if (!table.updated_by.empty()) out.member("updated_by", table.updated_by);
   if (!table.audience.empty()) out.member("audience", table.audience);
   auth::write_owner(out, table.audience, auth::decode_ownership(table.ownership));
-  out.end_object();
-  return text;
+  return out.finish();
 }
 
 Response table_change_response(const std::optional<LookupTable>& before,
@@ -275,12 +273,7 @@ Response lookup_route_failure(const Error& error) {
 
 void add_lookup_routes(Router& router, Api& api, RouteQueue& work) {
   const auto queued = [&api, &work](Result<Response> (*handle)(Api&, Exchange&)) -> Handler {
-    return [&api, &work, handle](const ExchangePtr& exchange) {
-      work.submit(exchange, [&api, handle, exchange] {
-        Result<Response> response = handle(api, *exchange);
-        exchange->respond(response ? *std::move(response) : lookup_route_failure(response.error()));
-      });
-    };
+    return work.answering(std::bind_front(handle, std::ref(api)), lookup_route_failure);
   };
   const auto add = [&](Method method, const std::string& path, Handler handler,
                        std::vector<std::string_view> parameters) {

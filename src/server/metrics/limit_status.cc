@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <string>
-
 #include "ingest/core/index_owner.h"
 
 namespace lynxdb::server {

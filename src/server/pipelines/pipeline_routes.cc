@@ -1,5 +1,4 @@
-#include "server/pipelines/pipeline_routes.h"
-
+// GET /api/v1/pipelines and POST /api/v1/pipelines/test.
 #include <fmt/format.h>
 
 #include <utility>
@@ -8,8 +7,10 @@
 #include "ingest/pipelines/preview.h"
 #include "server/query/internal_query.h"
 #include "server/routes/route_queue.h"
+#include "server/routes/routes.h"
 #include "services/catalog/definition.h"
 #include "services/catalog/kinds/pipeline.h"
+#include "services/rollout/pipeline_service.h"
 
 namespace lynxdb::server {
 namespace {
@@ -19,18 +20,15 @@ constexpr std::size_t kTestedBytesMax = std::size_t{32} << 20U;
 
 Result<Response> list_pipeline_steps(rollout::PipelineService& service) {
   const rollout::PipelineService::Status status = TRY(service.status());
-  std::string data;
-  event::JsonWriter out(data);
-  out.begin_object().name("steps");
+  event::JsonObject out;
+  out.name("steps");
   pipelines::write_counts(status.program ? status.program->specs() : std::vector<pipelines::Spec>(),
                           status.counts, out);
   out.name("problems")
       .strings(status.program ? status.program->problems() : std::vector<std::string>());
-  out.end_object();
-  std::string meta;
-  event::JsonWriter meta_out(meta);
-  meta_out.begin_object().name("silent_nodes").strings(status.silent_nodes).end_object();
-  return data_response(data, meta);
+  event::JsonObject meta;
+  meta.name("silent_nodes").strings(status.silent_nodes);
+  return data_response(out.finish(), meta.finish());
 }
 
 struct PipelineTest {
@@ -98,15 +96,13 @@ Result<std::vector<event::EventBatch>> recent_events_to_test(const PipelineTest&
   return batches;
 }
 
-Result<Response> test_pipelines(const Request& request, Api& api,
-                                const rollout::PipelineService& service,
-                                queries::QueryContext& context) {
+Result<Response> test_pipelines(const Request& request, Api& api, queries::QueryContext& context) {
   PipelineTest test = TRY(read_pipeline_test(request.body_view()));
   std::vector<std::string> stored;
   for (const IndexStatus& index : api.store.status().indexes) stored.push_back(index.name);
   // A limit of its own, so that the test reserves nothing.
   ingest::IndexLimit indexes([&stored] { return stored; }, api.clock);
-  pipelines::Environment environment = service.environment();
+  pipelines::Environment environment = api.pipelines.environment();
   environment.indexes = &indexes;
   const pipelines::ProgramPtr program = TRY(compile_tested(test.definitions, environment));
   const std::vector<event::EventBatch> batches =
@@ -127,25 +123,18 @@ Result<Response> test_pipelines(const Request& request, Api& api,
 
 }  // namespace
 
-void add_pipeline_routes(Router& router, Api& api, rollout::PipelineService& service) {
-  const auto list = [&api, &service](const ExchangePtr& exchange) {
-    api.inquiries.submit(exchange, [&service, exchange] {
-      Result<Response> response = list_pipeline_steps(service);
-      exchange->respond(response ? *std::move(response) : error_response(response.error()));
+void add_pipeline_routes(Router& router, Api& api) {
+  const auto list = [&api](Exchange& /*exchange*/) { return list_pipeline_steps(api.pipelines); };
+  const auto test = [&api](const ExchangePtr& exchange) {
+    api.query.answer(exchange, [&api, exchange](queries::QueryContext& context) {
+      Result<Response> response = test_pipelines(exchange->request(), api, context);
+      return response ? *std::move(response) : request_failure(response.error());
     });
-  };
-  const auto test = [&api, &service](const ExchangePtr& exchange) {
-    api.query.submit(exchange, api.query.limits().sync_timeout,
-                     [&api, &service, exchange](queries::QueryContext& context) {
-                       Result<Response> response =
-                           test_pipelines(exchange->request(), api, service, context);
-                       return response ? *std::move(response) : request_failure(response.error());
-                     });
   };
   router.add({.method = Method::kGet,
               .pattern = "/api/v1/pipelines",
               .needs = auth::Permission::kMonitor,
-              .handler = list,
+              .handler = api.inquiries.answering(list),
               .parameters = std::vector<std::string_view>()});
   router.add({.method = Method::kPost,
               .pattern = "/api/v1/pipelines/test",

@@ -22,14 +22,13 @@ namespace {
 constexpr std::size_t kBatchConcurrency = 4;
 
 std::string batch_error_line(const std::string& id, const ApiError& error) {
-  std::string line;
-  event::JsonWriter out(line);
-  out.begin_object().member("id", id).name("error").begin_object();
+  event::JsonObject out;
+  out.member("id", id).name("error").begin_object();
   out.member("code", error.code).member("message", error.message);
   if (!error.suggestion.empty()) out.member("suggestion", error.suggestion);
   if (!error.more.empty()) out.raw(error.more);
-  out.end_object().end_object();
-  return line;
+  out.end_object();
+  return out.finish();
 }
 
 // One batch, from the head of its response to the last line. The context's view is open.
@@ -74,14 +73,13 @@ class BatchRun {
   }
 
   std::string first_line() const {
-    std::string line;
-    event::JsonWriter out(line);
-    out.begin_object().name("__batch").begin_object().member("query_id", context_.id());
+    event::JsonObject out;
+    out.name("__batch").begin_object().member("query_id", context_.id());
     out.time_member("now", context_.now_ns());
     out.time_member("from", bounds_.from_ns);
     out.time_member("to", bounds_.to_ns);
-    out.end_object().end_object();
-    return line;
+    out.end_object();
+    return out.finish();
   }
 
   // False if the client is gone.
@@ -137,18 +135,14 @@ class BatchRun {
       const base::MutexLock lock(mutex_);
       context_.finished(*running);
     }
-    std::string line;
-    event::JsonWriter out(line);
-    out.begin_object().member("id", each.id);
+    event::JsonObject out;
+    out.member("id", each.id);
     TRY(write_panel_result(
         out, *query, running->result_type(), page,
         queries::timechart_interval(*query, *running, bounds, context_.now_ns())));
     out.name("meta").begin_object().member("took_ms", context_.took_ms() - began_ms);
-    out.name("hints")
-        .strings(queries::all_hints(*query, *running, page.hints))
-        .end_object()
-        .end_object();
-    return line;
+    out.name("hints").strings(queries::all_hints(*query, *running, page.hints)).end_object();
+    return out.finish();
   }
 
   HttpQueries& service_;

@@ -16,23 +16,21 @@ ResultCacheStats result_cache_stats(const Api& api) {
 
 Response cache_stats_response(const Api& api) {
   const ResultCacheStats stats = result_cache_stats(api);
-  std::string json;
-  event::JsonWriter out(json);
-  out.begin_object().member("node", api.node_name).member("entries", stats.entries);
+  event::JsonObject out;
+  out.member("node", api.node_name).member("entries", stats.entries);
   out.member("bytes", stats.bytes).member("capacity_bytes", stats.capacity_bytes);
   out.member("hits", stats.hits).member("misses", stats.misses);
-  out.member("evictions", stats.evictions).end_object();
-  return data_response(json);
+  out.member("evictions", stats.evictions);
+  return data_response(out.finish());
 }
 
 Response clear_cache_response(const Api& api) {
   query::ResultCache* const cache = api.queries.reader().result_cache();
   const ResultCacheStats before = cache != nullptr ? cache->clear() : ResultCacheStats();
-  std::string json;
-  event::JsonWriter out(json);
-  out.begin_object().member("node", api.node_name).member("removed_entries", before.entries);
-  out.member("removed_bytes", before.bytes).end_object();
-  return data_response(json);
+  event::JsonObject out;
+  out.member("node", api.node_name).member("removed_entries", before.entries);
+  out.member("removed_bytes", before.bytes);
+  return data_response(out.finish());
 }
 
 }  // namespace

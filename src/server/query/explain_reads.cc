@@ -103,14 +103,13 @@ class ReadsWriter {
     const bool stops_early = request.rows_wanted > 0 || request.passing_wanted > 0;
     has_full_scan_ |= estimate && estimate->method == scan::ReadMethod::kFull && !stops_early;
     out_.member("stops_early", stops_early);
-    write_list("indexed_terms", filter_terms(request, true));
+    out_.name("indexed_terms").strings(filter_terms(request, true));
     std::vector<std::string> advice;
     if (estimate || is_withheld())
       advice = reading_advice(request, estimate ? &*estimate : nullptr);
     if (pipeline.rereads)
       advice.emplace_back("a command reads further events, which are not counted here");
-    write_list("advice", advice);
-    out_.end_object();
+    out_.name("advice").strings(advice).end_object();
   }
 
   void write_estimate(const scan::ReadEstimate& estimate) {
@@ -122,10 +121,6 @@ class ReadsWriter {
     out_.member("estimated_bytes", estimate.read_bytes);
     out_.member("older_segments", estimate.older_segments);
     out_.member("sampled_segments", estimate.sampled_segments);
-  }
-
-  void write_list(std::string_view name, const std::vector<std::string>& texts) {
-    out_.name(name).strings(texts);
   }
 
   bool is_withheld() const { return caller_ != nullptr && caller_->is_filtered(); }

@@ -61,13 +61,13 @@ ApiError query_error(const Error& error) {
   return api;
 }
 
-void HttpQueries::submit(const ExchangePtr& exchange, std::chrono::nanoseconds timeout,
-                         std::function<Response(queries::QueryContext&)> work,
+void HttpQueries::submit(const ExchangePtr& exchange, std::chrono::nanoseconds timeout, Work work,
                          const std::string& text, RefusalWords words) {
-  const auto answer = [this, exchange, words,
-                       work = std::move(work)](queries::QueryContext& context) {
+  const auto respond = [this, exchange, words,
+                        work = std::move(work)](queries::QueryContext& context) {
     constexpr std::size_t kUnchargedBytes = 64U << 10U;
-    Response response = work(context);
+    Result<Response> made = work(context);
+    Response response = made ? *std::move(made) : failure(made.error());
     const std::size_t bytes = response.body.size();
     if (const Result<> held =
             context.answer_memory()->resize(bytes > kUnchargedBytes ? bytes : 0)) {
@@ -82,7 +82,7 @@ void HttpQueries::submit(const ExchangePtr& exchange, std::chrono::nanoseconds t
     response.headers.add("X-Query-ID", context.id());
     exchange->respond(std::move(response));
   };
-  submit_streaming(exchange, timeout, answer, text, words);
+  submit_streaming(exchange, timeout, respond, text, words);
 }
 
 void HttpQueries::submit_streaming(const ExchangePtr& exchange, std::chrono::nanoseconds timeout,

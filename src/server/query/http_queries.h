@@ -28,12 +28,17 @@ class HttpQueries {
   HttpQueries(queries::QueryService& service, queries::Activities& activities)
       : service_(service), activities_(activities) {}
 
-  // Runs `work` within `timeout` (0: no limit), and answers with what it returns or with the
-  // refusal. A client that leaves cancels the context's queries. `text` is for the list of running
-  // queries, by default the path. `words` formats refusals, by default as the API does.
-  void submit(const ExchangePtr& exchange, std::chrono::nanoseconds timeout,
-              std::function<Response(queries::QueryContext&)> work, const std::string& text = "",
-              RefusalWords words = nullptr);
+  using Work = std::function<Result<Response>(queries::QueryContext&)>;
+  // Runs `work` within `timeout` (0: no limit), and answers with its response, the failure() of its
+  // error, or the refusal. A client that leaves cancels the context's queries. `text` is for the
+  // list of running queries, by default the path. `words` formats refusals, by default as the API
+  // does.
+  void submit(const ExchangePtr& exchange, std::chrono::nanoseconds timeout, Work work,
+              const std::string& text = "", RefusalWords words = nullptr);
+  // The same, within the time limit of synchronous queries.
+  void answer(const ExchangePtr& exchange, Work work, const std::string& text = "") {
+    submit(exchange, limits().sync_timeout, std::move(work), text);
+  }
   // The same for work that answers by itself.
   void submit_streaming(const ExchangePtr& exchange, std::chrono::nanoseconds timeout,
                         std::function<void(queries::QueryContext&)> work,

@@ -1,7 +1,5 @@
 #include "server/query/internal_query.h"
 
-#include <algorithm>
-
 #include "platform/base/index_name.h"
 #include "platform/base/numbers.h"
 

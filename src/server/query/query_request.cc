@@ -255,19 +255,10 @@ Result<> set_query_member(event::JsonMember member, QueryRequest& request) {
 }
 
 std::string_view content_type_of(queries::ResultFormat format) {
-  switch (format) {
-    case queries::ResultFormat::kJson:
-      return kJson;
-    case queries::ResultFormat::kNdjson:
-      return kNdjson;
-    case queries::ResultFormat::kCsv:
-      return "text/csv; charset=utf-8";
-    case queries::ResultFormat::kTsv:
-      return "text/tab-separated-values; charset=utf-8";
-    case queries::ResultFormat::kRaw:
-      break;
-  }
-  return kPlainText;
+  constexpr auto kTypes =
+      std::to_array<std::string_view>({kJson, kNdjson, "text/csv; charset=utf-8",
+                                       "text/tab-separated-values; charset=utf-8", kPlainText});
+  return kTypes.at(static_cast<std::size_t>(format));
 }
 
 }  // namespace lynxdb::server

@@ -195,16 +195,15 @@ void list_keys(Api& api, const ExchangePtr& exchange) {
 void auth_status(Api& api, const ExchangePtr& exchange) {
   const auth::Caller& caller = *exchange->request().caller;
   const metadata::ApiKey* key = caller.key();
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object().member("mode", to_string(api.gate.authority().mode()));
+  event::JsonObject out;
+  out.member("mode", to_string(api.gate.authority().mode()));
   if (key != nullptr && auth::is_person(*key)) out.member("person", key->name);
   out.name("key").raw(key == nullptr ? "null" : auth::key_json(*key, api.clock.wall_ns()));
   out.member("can_edit", caller.may(auth::Permission::kEdit));
   out.member("can_edit_alerts", caller.may(auth::Permission::kAlerts));
   out.member("can_change_cluster", caller.may(auth::Permission::kCluster));
-  out.member("can_edit_lookups", caller.may(auth::Permission::kTables)).end_object();
-  exchange->respond(data_response(text));
+  out.member("can_edit_lookups", caller.may(auth::Permission::kTables));
+  exchange->respond(data_response(out.finish()));
 }
 
 void explain_caller(Api& api, const ExchangePtr& exchange) {
@@ -248,11 +247,9 @@ void list_refusals(Api& api, const ExchangePtr& exchange) {
         Error{ErrorCode::kConflict,
               "the index _audit is not accepting records, so the list would be incomplete",
               "look for audit: in the server's log; there may be 1000 indexes already"}));
-  api.query.submit(exchange, api.query.limits().sync_timeout,
-                   [&api, exchange](queries::QueryContext& context) {
-                     Result<Response> response = find_refusals(context, exchange->request());
-                     return response ? *std::move(response) : api.query.failure(response.error());
-                   });
+  api.query.answer(exchange, [exchange](queries::QueryContext& context) {
+    return find_refusals(context, exchange->request());
+  });
 }
 
 }  // namespace

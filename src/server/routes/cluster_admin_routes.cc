@@ -23,9 +23,8 @@ void write_salvage(event::JsonWriter& out, const std::vector<SalvagedEvents>& sa
 }
 
 Response planned(const ClusterPlan& plan, bool dry_run) {
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object().member("dry_run", dry_run).member("note", plan.note);
+  event::JsonObject out;
+  out.member("dry_run", dry_run).member("note", plan.note);
   out.name("moves").begin_array();
   for (const PlannedMove& move : plan.moves) {
     out.begin_object().member("partition", move.partition);
@@ -35,8 +34,7 @@ Response planned(const ClusterPlan& plan, bool dry_run) {
   }
   out.end_array();
   if (plan.salvage) write_salvage(out, *plan.salvage);
-  out.end_object();
-  Response response = data_response(text);
+  Response response = data_response(out.finish());
   response.status = dry_run ? 200 : 202;
   return response;
 }

@@ -43,12 +43,11 @@ ClusterStatus cluster_of(Api& api) {
 
 void cluster_status(Api& api, const ExchangePtr& exchange) {
   const StoreStatus store = store_status(api);
-  std::string text;
-  event::JsonWriter out(text);
-  write_members(out.begin_object(), cluster_of(api));
+  event::JsonObject out;
+  write_members(out, cluster_of(api));
   out.member("index_count", store.indexes.size()).member("segment_count", store.segments);
-  out.member("buffered_events", store.memtable_events).end_object();
-  exchange->respond(data_response(text));
+  out.member("buffered_events", store.memtable_events);
+  exchange->respond(data_response(out.finish()));
 }
 
 void cluster_partitions(Api& api, const ExchangePtr& exchange) {

@@ -25,9 +25,8 @@ constexpr std::size_t kSetupBodyBytes = 8U << 20U;  // Unpacked. Filebeat's temp
 constexpr std::array<std::string_view, 3> kBases = {"", "/api/v1/es", "/api/v1/ingest"};
 
 std::string product_json(const Api& api) {
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object().member("name", api.node_name).member("cluster_name", "lynxdb");
+  event::JsonObject out;
+  out.member("name", api.node_name).member("cluster_name", "lynxdb");
   out.member("cluster_uuid", api.cluster_id).name("version").begin_object();
   out.member("number", kEsVersion).member("build_flavor", "default").member("build_type", "tar");
   out.member("build_hash", "unknown").member("build_date", "2025-07-01T00:00:00.000000000Z");
@@ -35,15 +34,13 @@ std::string product_json(const Api& api) {
   out.member("lucene_version", "9.12.2").member("minimum_wire_compatibility_version", "7.17.0");
   out.member("minimum_index_compatibility_version", "7.0.0").end_object();
   out.member("tagline", "You Know, for Search").member("lynxdb_version", api.version);
-  out.end_object();
-  return text;
+  return out.finish();
 }
 
 // Clients that look for other nodes find this one, at the address that they know it by.
 std::string nodes_json(const Api& api, const Request& request) {
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object().name("_nodes").begin_object();
+  event::JsonObject out;
+  out.name("_nodes").begin_object();
   out.member("total", 1).member("successful", 1).member("failed", 0).end_object();
   out.member("cluster_name", "lynxdb").name("nodes").begin_object();
   out.name(api.cluster_id).begin_object().member("name", api.node_name);
@@ -51,16 +48,15 @@ std::string nodes_json(const Api& api, const Request& request) {
   for (const char* role : {"data", "ingest", "master"}) out.string(role);
   out.end_array().name("http").begin_object();
   out.member("publish_address", request.headers.get("Host")).end_object();
-  out.end_object().end_object().end_object();
-  return text;
+  out.end_object().end_object();
+  return out.finish();
 }
 
 // All members that typed clients insist on. Shards stand for nothing here.
 std::string cluster_health_json(const Api& api) {
   const HealthState state = health_of(api).state;
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object().member("cluster_name", "lynxdb");
+  event::JsonObject out;
+  out.member("cluster_name", "lynxdb");
   out.member("status", state == HealthState::kHealthy    ? "green"
                        : state == HealthState::kDegraded ? "yellow"
                                                          : "red");
@@ -73,8 +69,8 @@ std::string cluster_health_json(const Api& api) {
         "unassigned_primary_shards", "delayed_unassigned_shards", "number_of_pending_tasks",
         "number_of_in_flight_fetch", "task_max_waiting_in_queue_millis"})
     out.member(name, 0);
-  out.name("active_shards_percent_as_number").raw("100.0").end_object();
-  return text;
+  out.name("active_shards_percent_as_number").raw("100.0");
+  return out.finish();
 }
 
 void refuse_esql(HttpQueries& /*service*/, const ExchangePtr& exchange) {
@@ -103,7 +99,7 @@ class EsRoutes {
       add_pipelines(std::string(base));
       for (const Probe& probe : es_probes()) add_probe(std::string(base), probe);
     }
-    add_bulk(Method::kPost, "/api/v1/ingest/bulk");
+    add_ingest(Method::kPost, "/api/v1/ingest/bulk");
   }
 
  private:
@@ -133,11 +129,10 @@ class EsRoutes {
         Method::kPut, base + "/{index}",
         [](const Api& api, const Request& request, std::string_view body) -> Result<Response> {
           TRY(check_es_settings(api, body));
-          std::string text;
-          event::JsonWriter out(text);
-          out.begin_object().member("acknowledged", true).member("shards_acknowledged", true);
-          out.member("index", request.path_parameters.get("index")).end_object();
-          return es_response(request, 200, std::move(text));
+          event::JsonObject out;
+          out.member("acknowledged", true).member("shards_acknowledged", true);
+          out.member("index", request.path_parameters.get("index"));
+          return es_response(request, 200, out.finish());
         });
   }
 
@@ -181,41 +176,28 @@ class EsRoutes {
 
   // Some shippers (rsyslog) do not look at the status of an answer: what is refused with 503 while
   // the server stops would be lost to them. A connection that ends makes all of them send again.
-  void add_bulk(Method method, std::string pattern) {
+  void add_ingest(Method method, std::string pattern) {
+    const bool is_bulk = pattern.ends_with("bulk");
     router_.add(
         {.method = method,
          .pattern = std::move(pattern),
          .needs = auth::Permission::kIngest,
-         .handler = [&api = api_](const ExchangePtr& exchange) { ingest_bulk(api, exchange); },
+         .handler = std::bind_front(is_bulk ? ingest_bulk : ingest_document, std::ref(api_)),
          .body_bytes_max = body_bytes_max_,
          .hangs_up = true,
+         .vague = !is_bulk,
          .body_setting = kBodySetting,
-         .refused_body_bytes_max = refused_body_bytes_max(body_bytes_max_),
-         .refusal = es_error_response});
-  }
-
-  void add_document(Method method, std::string pattern) {
-    router_.add(
-        {.method = method,
-         .pattern = std::move(pattern),
-         .needs = auth::Permission::kIngest,
-         .handler = [&api = api_](const ExchangePtr& exchange) { ingest_document(api, exchange); },
-         .body_bytes_max = body_bytes_max_,
-         .hangs_up = true,
-         .vague = true,
-         .body_setting = kBodySetting,
+         .refused_body_bytes_max = is_bulk ? refused_body_bytes_max(body_bytes_max_) : 0,
          .refusal = es_error_response});
   }
 
   void add_stores(const std::string& base) {
-    for (const Method method : {Method::kPost, Method::kPut}) {
-      add_bulk(method, base + "/_bulk");
-      add_bulk(method, base + "/{index}/_bulk");
-      add_document(method, base + "/{index}/_doc/{id}");
-      add_document(method, base + "/{index}/_create/{id}");
-    }
-    add_document(Method::kPost, base + "/{index}/_doc");
-    add_document(Method::kPost, base + "/{index}/_create");
+    for (const Method method : {Method::kPost, Method::kPut})
+      for (const char* path :
+           {"/_bulk", "/{index}/_bulk", "/{index}/_doc/{id}", "/{index}/_create/{id}"})
+        add_ingest(method, base + path);
+    add_ingest(Method::kPost, base + "/{index}/_doc");
+    add_ingest(Method::kPost, base + "/{index}/_create");
   }
 
   void add_search(Method method, std::string pattern,

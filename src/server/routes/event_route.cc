@@ -63,11 +63,9 @@ Result<Response> show_event(queries::QueryContext& context, const Request& reque
 
 void add_event_route(Router& router, Api& api) {
   const auto handle = [&api](const ExchangePtr& exchange) {
-    api.query.submit(exchange, api.query.limits().sync_timeout,
-                     [&api, exchange](queries::QueryContext& context) {
-                       Result<Response> response = show_event(context, exchange->request());
-                       return response ? *std::move(response) : api.query.failure(response.error());
-                     });
+    api.query.answer(exchange, [exchange](queries::QueryContext& context) {
+      return show_event(context, exchange->request());
+    });
   };
   router.add({.method = Method::kGet,
               .pattern = "/api/v1/events/{id}",

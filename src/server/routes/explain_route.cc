@@ -1,6 +1,9 @@
 // GET /query/explain: what a query will do, and with analyze=true what running it did.
 
+#include <array>
+
 #include "data/event/json_writer.h"
+#include "platform/base/text.h"
 #include "query/engine/explain.h"
 #include "query/engine/parse_query.h"
 #include "query/engine/run/pipeline_builder.h"
@@ -16,15 +19,8 @@ namespace lynxdb::server {
 namespace {
 
 std::string_view type_name(query::ResultType type) {
-  switch (type) {
-    case query::ResultType::kAggregate:
-      return "aggregate";
-    case query::ResultType::kTimechart:
-      return "timechart";
-    case query::ResultType::kEvents:
-      break;
-  }
-  return "events";
+  constexpr std::array kTypeNames = {"events", "aggregate", "timechart"};
+  return kTypeNames.at(static_cast<std::size_t>(type));
 }
 
 bool scans_everything(const query::PipelineDescription& pipeline) {
@@ -41,11 +37,9 @@ void write_parsed(event::JsonWriter& out, std::string_view text, const spl2::Que
   out.name("parsed").begin_object().name("pipeline").begin_array();
   for (const spl2::Command& command : query.main->commands) {
     out.begin_object().member("type", command.name);
-    std::string_view written =
+    const std::string_view written =
         text.substr(std::min<std::size_t>(command.span.offset, text.size()), command.span.length);
-    while (written.ends_with(' ') || written.ends_with('\n')) written.remove_suffix(1);
-    out.member("text", written);
-    out.end_object();
+    out.member("text", base::trim_end(written, " \n")).end_object();
   }
   out.end_array().member("result_type", type_name(main.result_type));
   const std::string_view cost = query::estimated_cost(plan);
@@ -108,12 +102,8 @@ Result<> execute(event::JsonWriter& out, queries::QueryContext& context,
 }
 
 // A plan that cannot be made is an error of the query, as one that does not parse.
-Result<> plan_check(queries::QueryContext& context, const std::shared_ptr<const spl2::Query>& query,
-                    const queries::TimeBounds& bounds) {
-  query::QueryOptions options;
-  options.now_ns = context.now_ns();
-  options.from_ns = bounds.from_ns;
-  options.to_ns = bounds.to_ns;
+Result<> plan_check(const std::shared_ptr<const spl2::Query>& query,
+                    const query::QueryOptions& options) {
   // Nothing is opened, so nothing of this is used.
   query::SpillSpace spill("", 0);
   query::Execution execution(1, spill);
@@ -136,20 +126,17 @@ Result<Response> explain_parsed(Api& api, queries::QueryContext& context,
                                 const QueryRequest& request, const ExplainOptions& wanted,
                                 const std::shared_ptr<const spl2::Query>& query) {
   const queries::TimeBounds bounds = TRY(bounds_of(context, request, *query));
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object();
-  if (const Result<> planned = plan_check(context, query, bounds); !planned.has_value()) {
-    out.member("is_valid", false);
-    const Error& error = planned.error();
-    write_errors(out, {{error.span.value_or(query->main->span), error.message, error.suggestion}});
-    out.end_object();
-    return data_response(text, context.meta_json({}));
-  }
   query::QueryOptions options;
   options.now_ns = context.now_ns();
   options.from_ns = bounds.from_ns;
   options.to_ns = bounds.to_ns;
+  event::JsonObject out;
+  if (const Result<> planned = plan_check(query, options); !planned.has_value()) {
+    out.member("is_valid", false);
+    const Error& error = planned.error();
+    write_errors(out, {{error.span.value_or(query->main->span), error.message, error.suggestion}});
+    return data_response(out.finish(), context.meta_json({}));
+  }
   options.newest_first = true;
   const auto plan = query::describe(*query, options);
   out.member("is_valid", true);
@@ -167,19 +154,16 @@ Result<Response> explain_parsed(Api& api, queries::QueryContext& context,
   }
   write_parsed(out, request.text, *query, plan, has_full_scan);
   write_distributed(out, plan.back());
-  out.end_object();
   std::vector<std::string> hints;
   for (const spl2::Hint& hint : query->hints) hints.push_back(hint.message);
-  return data_response(text, context.meta_json(hints));
+  return data_response(out.finish(), context.meta_json(hints));
 }
 
 Response explain_broken(const std::vector<spl2::ParseError>& errors) {
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object().member("is_valid", false);
+  event::JsonObject out;
+  out.member("is_valid", false);
   write_errors(out, errors);
-  out.end_object();
-  return data_response(text);
+  return data_response(out.finish());
 }
 
 void explain(Api& api, const ExchangePtr& exchange) {
@@ -187,19 +171,19 @@ void explain(Api& api, const ExchangePtr& exchange) {
   if (!request.has_value()) return exchange->respond(error_response(request.error()));
   const Result<ExplainOptions> wanted = read_explain_options(exchange->request());
   if (!wanted) return exchange->respond(validation_error(wanted.error().message));
-  api.query.submit(
-      exchange, api.query.limits().sync_timeout,
-      [&api, wanted = *wanted, request = std::move(*request)](queries::QueryContext& context) {
+  api.query.answer(
+      exchange,
+      [&api, wanted = *wanted,
+       request = std::move(*request)](queries::QueryContext& context) -> Result<Response> {
         auto parsed =
             query::parse_query(request.text, with_request(context.parse_options(), request));
         if (const auto* errors = std::get_if<std::vector<spl2::ParseError>>(&parsed))
           return explain_broken(*errors);
         prepare_context(context, request);
         context.set_cache_use(query::CacheUse::kOff);  // The profile shows what each step does.
-        Result<Response> response = explain_parsed(
+        return explain_parsed(
             api, context, request, wanted,
             std::make_shared<const spl2::Query>(std::move(std::get<spl2::Query>(parsed))));
-        return response.has_value() ? std::move(*response) : api.query.failure(response.error());
       });
 }
 

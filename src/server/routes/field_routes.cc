@@ -115,9 +115,7 @@ Result<std::uint64_t> count_events(queries::QueryContext& context, const Questio
 
 std::string field_json(const event::EventBatch& rows, std::size_t row, double scale,
                        const query::FieldSummary& summary, std::size_t top) {
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object();
+  event::JsonObject out;
   const auto view = [&](std::string_view name) { return (*rows.find(name))->view(row); };
   const std::string name(view("name").as_string());
   for (const std::string_view key :
@@ -136,8 +134,8 @@ std::string field_json(const event::EventBatch& rows, std::size_t row, double sc
     out.member("count", static_cast<std::uint64_t>(static_cast<double>(count) * scale));
     out.end_object();
   }
-  out.end_array().end_object();
-  return text;
+  out.end_array();
+  return out.finish();
 }
 
 std::string_view type_name(event::Type type) {
@@ -157,13 +155,12 @@ std::string_view type_name(event::Type type) {
 
 std::string other_field_json(const std::string& name, const queries::OtherFields::Field& field,
                              std::uint64_t events) {
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object().member("name", name).member("type", type_name(field.example.type()));
+  event::JsonObject out;
+  out.member("name", name).member("type", type_name(field.example.type()));
   out.member("count", field.events);
   out.member("coverage", static_cast<double>(field.events) / static_cast<double>(events));
-  out.name("top_values").begin_array().end_array().end_object();
-  return text;
+  out.name("top_values").begin_array().end_array();
+  return out.finish();
 }
 
 // If a field that only older events have is not in the answer, nobody shall take it for gone.
@@ -303,9 +300,8 @@ struct ValueCounts {
 };
 
 std::string values_json(const ValueCounts& counts, const std::string& name) {
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object().member("field", name);
+  event::JsonObject out;
+  out.member("field", name);
   out.member("type", type_name(counts.type.value_or(event::Type::kString)));
   out.name("values").begin_array();
   for (const auto& [value, count] : counts.top) {
@@ -314,8 +310,7 @@ std::string values_json(const ValueCounts& counts, const std::string& name) {
     out.end_object();
   }
   out.end_array().member("unique_count", counts.unique).member("total_count", counts.total);
-  out.end_object();
-  return text;
+  return out.finish();
 }
 
 Result<Response> list_values(queries::QueryContext& context, const Question& question) {
@@ -337,12 +332,10 @@ void answer(Api& api, const ExchangePtr& exchange,
             Result<Response> (*make)(queries::QueryContext&, const Question&)) {
   auto question = read_question(exchange->request());
   if (!question.has_value()) return exchange->respond(error_response(question.error()));
-  api.query.submit(exchange, api.query.limits().sync_timeout,
-                   [&api, make, question = std::move(*question)](queries::QueryContext& context) {
+  api.query.answer(exchange,
+                   [make, question = std::move(*question)](queries::QueryContext& context) {
                      context.set_partial_results(question.takes_partial);
-                     Result<Response> response = make(context, question);
-                     return response.has_value() ? std::move(*response)
-                                                 : api.query.failure(response.error());
+                     return make(context, question);
                    });
 }
 

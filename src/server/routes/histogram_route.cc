@@ -103,10 +103,9 @@ Result<Counts> count_buckets(query::RunningQuery& running) {
 
 std::string histogram_json(Counts counts, bool has_series, const queries::TimeBounds& bounds,
                            const spl2::TimeSpan& span, const event::TimeZone& zone) {
-  std::string text;
-  event::JsonWriter out(text);
+  event::JsonObject out;
   std::uint64_t total = 0;
-  out.begin_object().member("interval", span.text);
+  out.member("interval", span.text);
   if (has_series) {
     out.name("series").strings(counts.series);
   }
@@ -125,8 +124,8 @@ std::string histogram_json(Counts counts, bool has_series, const queries::TimeBo
     }
     out.end_object();
   }
-  out.end_array().member("total", total).end_object();
-  return text;
+  out.end_array().member("total", total);
+  return out.finish();
 }
 
 Result<queries::JobWork> work_of(queries::QueryContext& context, const Question& question,
@@ -178,11 +177,10 @@ void histogram(Api& api, const ExchangePtr& exchange) {
         [question = *question, query = *query](queries::QueryContext& context) -> Result<> {
           return queries::run_job(context, TRY(work_of(context, question, query)));
         });
-  const auto answer = [&api, question = *question, query = *query](queries::QueryContext& context) {
-    Result<Response> response = run(context, question, query);
-    return response.has_value() ? std::move(*response) : api.query.failure(response.error());
+  const auto answer = [question = *question, query = *query](queries::QueryContext& context) {
+    return run(context, question, query);
   };
-  api.query.submit(exchange, api.query.limits().sync_timeout, answer, text);
+  api.query.answer(exchange, answer, text);
 }
 
 }  // namespace

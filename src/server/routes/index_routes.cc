@@ -6,6 +6,7 @@
 
 #include "platform/retention/lowerings.h"
 #include "server/query/internal_query.h"
+#include "server/routes/route_queue.h"
 #include "services/indexes/changes.h"
 #include "services/messages/change_barrier.h"
 
@@ -86,17 +87,15 @@ Result<Response> change_index(Api& api, IndexVerb verb, const Request& request) 
   indexes::Outcome outcome = TRY(run_index_verb(api, verb, change, request.body_view()));
   if (!change.is_dry_run)
     std::ranges::move(api.barrier.await_nodes(), std::back_inserter(outcome.warnings));
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object().member("dry_run", change.is_dry_run);
+  event::JsonObject out;
+  out.member("dry_run", change.is_dry_run);
   out.member("destructive", outcome.is_destructive);
   if (outcome.is_irreversible) out.member("irreversible", true);
   out.member("effective_at", indexes::time_text(outcome.effective_ns));
   write_losses(out, "deletions", outcome.deletions);
   write_losses(out, "restored", outcome.restored);
   out.name("warnings").strings(outcome.warnings);
-  out.end_object();
-  return data_response(text);
+  return data_response(out.finish());
 }
 
 }  // namespace
@@ -113,20 +112,16 @@ std::vector<metadata::SegmentEntry> unflushed_entries(const StoreStatus& store) 
   return entries;
 }
 
-void add_index_routes(Router& router, Api& api, base::ThreadPool& work,
-                      const std::function<bool()>& catch_up) {
+void add_index_routes(Router& router, Api& api, base::ThreadPool& work) {
   const auto add = [&](Method method, std::string pattern, IndexVerb verb,
                        std::vector<std::string_view> parameters) {
-    const auto answer = [&api, catch_up, verb](const ExchangePtr& exchange) {
-      // Compare-and-set keeps a change safe even if this fails.
-      if (catch_up) catch_up();
-      Result<Response> response = change_index(api, verb, exchange->request());
-      exchange->respond(response ? *std::move(response) : request_failure(response.error()));
-    };
-    const auto submit = [&work, answer](const ExchangePtr& exchange) {
-      if (work.try_submit(std::bind_front(answer, exchange))) return;
-      exchange->respond(
-          error_response(Error{ErrorCode::kOverloaded, "too many index changes are waiting"}));
+    const auto submit = [&api, &work, verb](const ExchangePtr& exchange) {
+      answer_on(work, "index changes", exchange, [&api, verb, exchange] {
+        // Compare-and-set keeps a change safe even if this fails.
+        if (api.catch_up) api.catch_up();
+        Result<Response> response = change_index(api, verb, exchange->request());
+        return response ? *std::move(response) : request_failure(response.error());
+      });
     };
     router.add({.method = method,
                 .pattern = std::move(pattern),

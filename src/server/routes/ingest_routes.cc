@@ -20,9 +20,7 @@ using ingest::LinesOutcome;
 using ingest::Reason;
 
 ingest::BodyType body_type(std::string_view content_type) {
-  std::string_view type = content_type.substr(0, content_type.find(';'));
-  while (type.ends_with(' ')) type.remove_suffix(1);
-  while (type.starts_with(' ')) type.remove_prefix(1);
+  const std::string_view type = base::trim(content_type.substr(0, content_type.find(';')), " ");
   if (base::equal_ignoring_case(type, "application/json")) return ingest::BodyType::kJson;
   if (base::equal_ignoring_case(type, "application/x-ndjson")) return ingest::BodyType::kJsonLines;
   if (base::equal_ignoring_case(type, "text/plain")) return ingest::BodyType::kText;
@@ -52,11 +50,8 @@ Response accepted(const Request& request, const LinesOutcome& outcome) {
   out.member("accepted", outcome.stored).member("failed", outcome.refused);
   if (outcome.refused > 0) write_errors(out, outcome);
   out.end_object();
-  if (!outcome.hints.empty()) {
-    out.name("meta").begin_object().name("hints").begin_array();
-    for (const std::string& hint : outcome.hints) out.string(hint);
-    out.end_array().end_object();
-  }
+  if (!outcome.hints.empty())
+    out.name("meta").begin_object().name("hints").strings(outcome.hints).end_object();
   out.end_object();
   response.body += '\n';
   return response;
@@ -71,12 +66,10 @@ Response nothing_accepted(const LinesOutcome& outcome) {
                          : outcome.declared_json ? "INVALID_JSON"
                                                  : "PARSE_ERROR",
                  .message = "no event could be stored: " + outcome.refused_lines.front().message};
-  std::string details;
-  event::JsonWriter out(details);
-  out.begin_object().member("failed", outcome.refused);
+  event::JsonObject out;
+  out.member("failed", outcome.refused);
   write_errors(out, outcome);
-  out.end_object();
-  error.more = "\"details\":" + details;
+  error.more = "\"details\":" + out.finish();
   return error_response(error);
 }
 

@@ -48,11 +48,9 @@ Result<std::string> wanted_status(const Request& request) {
 
 Result<Response> list_rates(Api& api) {
   const metering::RateHistory::Lines found = api.rates.collect();
-  std::string meta;
-  event::JsonWriter out(meta);
-  out.begin_object().name("silent_nodes").strings(found.silent_nodes);
-  out.end_object();
-  return data_response(metering::rates_json(found.lines, api.clock.wall_ns()), meta);
+  event::JsonObject out;
+  out.name("silent_nodes").strings(found.silent_nodes);
+  return data_response(metering::rates_json(found.lines, api.clock.wall_ns()), out.finish());
 }
 
 Result<Response> list_activities(Api& api, JobRoute route, const Request& request) {
@@ -77,14 +75,11 @@ Result<Response> list_activities(Api& api, JobRoute route, const Request& reques
     std::ranges::reverse(items);
     items.resize(std::min(items.size(), queries::Activities::kSlowMax));
   }
-  std::string meta;
-  event::JsonWriter out(meta);
-  out.begin_object()
-      .member("max_concurrent", api.query.limits().running_max)
-      .member("active", active);
+  event::JsonObject out;
+  out.member("max_concurrent", api.query.limits().running_max).member("active", active);
   out.name("silent_nodes").strings(found.silent);
-  out.end_object();
-  return list_response(page, route == JobRoute::kListJobs ? "jobs" : "queries", items, "", meta);
+  return list_response(page, route == JobRoute::kListJobs ? "jobs" : "queries", items, "",
+                       out.finish());
 }
 
 std::variant<std::string, ApiError> find_activity(Api& api, JobRoute route,
@@ -118,12 +113,10 @@ std::variant<std::string, ApiError> find_activity(Api& api, JobRoute route,
   return std::move(found->items.front());
 }
 
-Response answer_inquiry(Api& api, JobRoute route, const Request& request) {
-  if (route != JobRoute::kGet && route != JobRoute::kCancel) {
-    Result<Response> list =
-        route == JobRoute::kRates ? list_rates(api) : list_activities(api, route, request);
-    return list ? *std::move(list) : error_response(list.error());
-  }
+Result<Response> answer_inquiry(Api& api, JobRoute route, const Request& request) {
+  if (route == JobRoute::kRates) return list_rates(api);
+  if (route != JobRoute::kGet && route != JobRoute::kCancel)
+    return list_activities(api, route, request);
   const auto found = find_activity(api, route, request);
   const auto* json = std::get_if<std::string>(&found);
   if (json != nullptr) count_job_rows(request, *json);
@@ -169,11 +162,9 @@ void add_job_routes(Router& router, Api& api) {
   };
   // Not on the pool of queries: these are needed most when that is full.
   const auto inquire = [&api](JobRoute route) {
-    return [&api, route](const ExchangePtr& exchange) {
-      api.inquiries.submit(exchange, [&api, route, exchange] {
-        exchange->respond(answer_inquiry(api, route, exchange->request()));
-      });
-    };
+    return api.inquiries.answering([&api, route](Exchange& exchange) {
+      return answer_inquiry(api, route, exchange.request());
+    });
   };
   const auto stream = [&api](const ExchangePtr& exchange) {
     api.job_streams.start(exchange, api.gate.watch(exchange->request()),

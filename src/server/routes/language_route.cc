@@ -31,17 +31,14 @@ void write_command_details(event::JsonWriter& out) {
 }
 
 std::string language_json() {
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object();
+  event::JsonObject out;
   for (const auto& [kind, names] : {std::pair("commands", spl2::command_names()),
                                     {"functions", spl2::function_names()},
                                     {"aggregates", spl2::aggregate_names()}}) {
     out.name(kind).strings(names);
   }
   write_command_details(out);
-  out.end_object();
-  return text;
+  return out.finish();
 }
 
 }  // namespace

@@ -1,5 +1,7 @@
 #include "server/routes/list_response.h"
 
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <span>
 
@@ -41,13 +43,7 @@ Response list_response(const ListPage& page, std::string_view name,
     for (const std::string& item : wanted) response.body.append(item).append("\n");
     return response;
   }
-  std::string data = "{\"" + std::string(name) + "\":[";
-  for (const std::string& item : wanted) {
-    if (&item != wanted.data()) data += ',';
-    data += item;
-  }
-  data.append("]").append(more).append("}");
-  return data_response(data, meta);
+  return data_response(fmt::format(R"({{"{}":[{}]{}}})", name, fmt::join(wanted, ","), more), meta);
 }
 
 }  // namespace lynxdb::server

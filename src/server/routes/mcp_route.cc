@@ -1,5 +1,4 @@
-#include "server/routes/mcp_route.h"
-
+// POST /mcp: the Model Context Protocol over streamable HTTP.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -11,6 +10,7 @@
 #include "query/engine/parse_query.h"
 #include "server/es/es_response.h"
 #include "server/query/query_request.h"
+#include "server/routes/routes.h"
 #include "services/auth/token.h"
 #include "services/mcp/protocol.h"
 #include "services/mcp/tools.h"

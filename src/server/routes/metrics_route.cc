@@ -162,10 +162,7 @@ Response metrics_response(Api& api, bool shows_names) {
 }
 
 Response metrics_page(const metrics::MetricsText& text) {
-  Response response;
-  response.content_type = "text/plain; version=0.0.4; charset=utf-8";
-  response.body = text.text();
-  return response;
+  return {.content_type = "text/plain; version=0.0.4; charset=utf-8", .body = text.text()};
 }
 
 void add_metrics_route(Router& router, Api& api) {

@@ -1,17 +1,12 @@
 #include "server/routes/openapi_route.h"
 
-#include <utility>
-
 #include "server/http/exchange.h"
 
 namespace lynxdb::server {
 namespace {
 
 void send_openapi_document(const ExchangePtr& exchange) {
-  Response response;
-  response.content_type = "application/yaml";
-  response.body = openapi_document();
-  exchange->respond(std::move(response));
+  exchange->respond({.content_type = "application/yaml", .body = std::string(openapi_document())});
 }
 
 }  // namespace

@@ -233,9 +233,7 @@ Result<std::uint64_t> write_rows(const queries::QueryContext& context, query::Ru
 
 std::string last_line(queries::QueryContext& context, const Result<std::uint64_t>& rows,
                       const std::vector<std::string>& hints, const auth::Caller* caller) {
-  std::string line;
-  event::JsonWriter out(line);
-  out.begin_object();
+  event::JsonObject out;
   if (rows.has_value()) {
     out.name("__meta").begin_object().member("total", *rows);
     out.member("scanned", context.scanned()).member("took_ms", context.took_ms());
@@ -252,8 +250,8 @@ std::string last_line(queries::QueryContext& context, const Result<std::uint64_t
     if (const auto& span = rows.error().span)
       out.member("position", span->offset).member("length", span->length);
   }
-  out.end_object().end_object();
-  return line + "\n";
+  out.end_object();
+  return out.finish() + "\n";
 }
 
 // Answers with the head of the stream, then feeds it to the end.
@@ -346,16 +344,13 @@ void answer_query(Api& api, const ExchangePtr& exchange, const QueryRequest& req
   const auto timeout = request.wait.value_or(api.query.limits().sync_timeout);
   api.query.submit(
       exchange, timeout,
-      [&api, request, exchange](queries::QueryContext& context) {
+      [&api, request, exchange](queries::QueryContext& context) -> Result<Response> {
         Response failure;
         QueryPtr query = parse(request, api.queries, exchange->request().caller.get(), failure);
         if (query == nullptr) return failure;
         prepare_context(context, request);
-        const Result<> prepared =
-            prepare_effects(api, exchange->request(), request, context, query);
-        if (!prepared) return api.query.failure(prepared.error());
-        Result<Response> response = run_query(api, context, request, query);
-        return response.has_value() ? std::move(*response) : api.query.failure(response.error());
+        TRY(prepare_effects(api, exchange->request(), request, context, query));
+        return run_query(api, context, request, query);
       },
       request.text);
 }

@@ -31,4 +31,25 @@ void RouteQueue::submit(const ExchangePtr& exchange, std::function<void()> work)
   exchange->respond(error_response(full));
 }
 
+Handler RouteQueue::answering(std::function<Result<Response>(Exchange&)> work,
+                              Response (*failure)(const Error&)) {
+  return [this, work = std::move(work), failure](const ExchangePtr& exchange) {
+    submit(exchange, [work, failure, exchange] {
+      Result<Response> response = work(*exchange);
+      exchange->respond(response ? *std::move(response) : failure(response.error()));
+    });
+  };
+}
+
+void answer_on(base::ThreadPool& pool, std::string_view requests, const ExchangePtr& exchange,
+               std::function<Result<Response>()> work) {
+  const bool is_queued = pool.try_submit([exchange, work = std::move(work)] {
+    Result<Response> response = work();
+    exchange->respond(response ? *std::move(response) : error_response(response.error()));
+  });
+  if (!is_queued)
+    exchange->respond(error_response(
+        Error{ErrorCode::kOverloaded, fmt::format("too many {} are waiting", requests)}));
+}
+
 }  // namespace lynxdb::server

@@ -7,7 +7,10 @@
 
 #include "platform/base/fair_pool.h"
 #include "platform/base/limit_hits.h"
+#include "platform/base/thread_pool.h"
+#include "server/http/errors.h"
 #include "server/http/exchange.h"
+#include "server/http/router.h"
 
 namespace lynxdb::server {
 
@@ -27,6 +30,9 @@ class RouteQueue {
 
   // Runs `work` unless the client has left by then, or answers 429.
   void submit(const ExchangePtr& exchange, std::function<void()> work);
+  // A handler that submits `work`, and answers with its response or the `failure` of its error.
+  Handler answering(std::function<Result<Response>(Exchange&)> work,
+                    Response (*failure)(const Error&) = error_response);
   // Finishes what was accepted. Idempotent.
   void stop() { pool_.stop(); }
 
@@ -35,5 +41,9 @@ class RouteQueue {
   base::LimitHits& hits_;
   base::FairPool pool_;
 };
+
+// The same on a pool without shares. If that is full, "too many `requests` are waiting".
+void answer_on(base::ThreadPool& pool, std::string_view requests, const ExchangePtr& exchange,
+               std::function<Result<Response>()> work);
 
 }  // namespace lynxdb::server

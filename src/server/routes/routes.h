@@ -8,10 +8,12 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "ingest/core/ingester.h"
 #include "platform/base/limit_hits.h"
 #include "platform/base/log.h"
+#include "platform/base/thread_pool.h"
 #include "server/http/front.h"
 #include "server/metrics/store_status.h"
 #include "server/query/http_queries.h"
@@ -29,6 +31,7 @@ class RetentionManager;
 }  // namespace lynxdb::indexes
 namespace lynxdb::messages {
 class ChangeBarrier;
+class Messenger;
 }  // namespace lynxdb::messages
 namespace lynxdb::metadata {
 class MetadataStore;
@@ -43,6 +46,9 @@ class PipelineService;
 namespace lynxdb::schedules {
 class Scheduler;
 }  // namespace lynxdb::schedules
+namespace lynxdb::shippers {
+class Registry;
+}  // namespace lynxdb::shippers
 namespace lynxdb::tables {
 class LookupStore;
 }  // namespace lynxdb::tables
@@ -137,32 +143,21 @@ void add_auth_routes(Router& router, Api& api);
 void add_sign_in_routes(Router& router, Api& api);
 void add_search_routes(Router& router, Api& api);
 void add_language_route(Router& router);
-
-inline void add_all_routes(Router& router, Api& api) {
-  add_ingest_routes(router, api);
-  add_es_routes(router, api);
-  add_otlp_routes(router, api);
-  add_loki_routes(router, api);
-  add_hec_routes(router, api);
-  add_journal_route(router, api);
-  add_datadog_routes(router, api);
-  add_query_routes(router, api);
-  add_tail_route(router, api);
-  add_job_routes(router, api);
-  add_event_route(router, api);
-  add_explain_route(router, api);
-  add_histogram_route(router, api);
-  add_field_routes(router, api);
-  add_source_routes(router, api);
-  add_status_routes(router, api);
-  add_cluster_routes(router, api);
-  add_cluster_admin_routes(router, api);
-  add_metrics_route(router, api);
-  add_auth_routes(router, api);
-  add_sign_in_routes(router, api);
-  add_search_routes(router, api);
-  add_language_route(router);
-}
+void add_dashboard_routes(Router& router, Api& api);
+void add_pipeline_routes(Router& router, Api& api);
+void add_usage_route(Router& router, Api& api);
+// `work` parses uploads and waits for the metadata.
+void add_lookup_routes(Router& router, Api& api, RouteQueue& work);
+// Browsers can call it only from `cors_origins`.
+void add_mcp_route(Router& router, Api& api, const std::vector<std::string>& cors_origins);
+void add_shippers_route(Router& router, Api& api, const shippers::Registry& registry,
+                        const messages::Messenger& messenger);
+// Requests wait for their flush on `work`.
+void add_flush_route(Router& router, const services::FlushAll& flush,
+                     const messages::ChangeBarrier& barrier, base::ThreadPool& work);
+// `accept` runs on `work`, and returns whether there was anything to accept. It may be empty.
+void add_share_store_route(Router& router, const std::function<Result<bool>()>& accept,
+                           base::ThreadPool& work);
 
 // As POST /query does.
 void answer_query(Api& api, const ExchangePtr& exchange, const QueryRequest& request);

@@ -38,14 +38,12 @@ Response never_cached(Response response) {
 
 void show_ways_in(Api& api, const ExchangePtr& exchange) {
   const auto setup = api.gate.people().setup();
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object();
+  event::JsonObject out;
   if (setup->provider != nullptr)
     out.member("provider", provider_name(setup->config.oidc))
         .member("page", setup->config.oidc.redirect_url);
-  out.member("proxy", !setup->named_by_proxy(exchange->request()).empty()).end_object();
-  exchange->respond(never_cached(data_response(text)));
+  out.member("proxy", !setup->named_by_proxy(exchange->request()).empty());
+  exchange->respond(never_cached(data_response(out.finish())));
 }
 
 auth::AuditRecord record_about(std::string_view person, const char* action,
@@ -89,11 +87,9 @@ ApiError sign_in_failure(const Error& error) {
 Response begin_sign_in(Api& api, const SignInSetup& setup, const Request& request) {
   const Result<signin::Departure> departure = setup.provider->begin();
   if (!departure) return refuse_sign_in(api, request, "", sign_in_failure(departure.error()));
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object().member("url", departure->url).member("attempt", departure->attempt);
-  out.end_object();
-  return data_response(text);
+  event::JsonObject out;
+  out.member("url", departure->url).member("attempt", departure->attempt);
+  return data_response(out.finish());
 }
 
 Result<signin::Arrival> read_arrival(std::string_view body) {

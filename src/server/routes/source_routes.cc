@@ -20,15 +20,13 @@ std::string source_json(const event::EventBatch& batch, std::size_t row, double 
   const event::ValueView last = view("last");
   const double seconds =
       first.is_null() ? 0 : static_cast<double>(last.as_int() - first.as_int()) / 1e9;
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object().member("name", view("_source")).member("event_count", count);
+  event::JsonObject out;
+  out.member("name", view("_source")).member("event_count", count);
   out.member("first_event", first).member("last_event", last);
   out.member("rate", seconds > 0 ? static_cast<double>(count) / seconds : 0.0);
   out.member("storage_bytes",
              static_cast<std::uint64_t>(static_cast<double>(count) * bytes_per_event));
-  out.end_object();
-  return text;
+  return out.finish();
 }
 
 struct SourceQuestion {
@@ -77,13 +75,10 @@ Result<Response> list_sources(const StoreStatus& store, queries::QueryContext& c
 void sources(Api& api, const ExchangePtr& exchange) {
   auto question = read_source_question(exchange->request());
   if (!question.has_value()) return exchange->respond(error_response(question.error()));
-  api.query.submit(
-      exchange, api.query.limits().sync_timeout,
-      [&api, exchange, question = std::move(*question)](queries::QueryContext& context) {
-        Result<Response> response =
-            list_sources(store_status(api, exchange->request()), context, question);
-        return response.has_value() ? std::move(*response) : api.query.failure(response.error());
-      });
+  api.query.answer(exchange,
+                   [&api, exchange, question = *question](queries::QueryContext& context) {
+                     return list_sources(store_status(api, exchange->request()), context, question);
+                   });
 }
 
 std::string index_json(const IndexStatus& index, const std::string& retention, bool with_figures) {

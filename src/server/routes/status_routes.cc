@@ -1,5 +1,4 @@
 // /health, /stats, /status: how the server is.
-#include <atomic>
 #include <memory>
 
 #include "consensus/metadata/metadata_store.h"
@@ -120,9 +119,8 @@ std::string stats_json(Api& api, const Sources& sources) {
   const std::int64_t now_ns = api.clock.wall_ns();
   const ingest::EventRate& rate = api.ingest.counters().rate;
   const auto [oldest, newest] = time_range(store);
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object().member("uptime_seconds", uptime_seconds(api));
+  event::JsonObject out;
+  out.member("uptime_seconds", uptime_seconds(api));
   out.member("storage_bytes", store.storage_bytes);
   out.member("total_events", store.events).member("events_total", store.events);
   out.member("events_today", rate.today(now_ns)).member("ingest_rate", rate.per_second(now_ns));
@@ -134,20 +132,16 @@ std::string stats_json(Api& api, const Sources& sources) {
   out.member("source_count", sources.count);
   out.time_member("oldest_event", oldest);
   out.time_member("newest_event", newest);
-  out.end_object();
-  return text;
+  return out.finish();
 }
 
 void stats(Api& api, const ExchangePtr& exchange) {
   const std::string_view accept = exchange->request().headers.get("Accept");
   if (accept.starts_with("text/plain") || accept.find("openmetrics") != std::string_view::npos)
     return exchange->respond(metrics_response(api));
-  api.query.submit(exchange, api.query.limits().sync_timeout,
-                   [&api](queries::QueryContext& context) {
-                     const Result<Sources> sources = source_counts(context);
-                     if (!sources.has_value()) return api.query.failure(sources.error());
-                     return data_response(stats_json(api, *sources));
-                   });
+  api.query.answer(exchange, [&api](queries::QueryContext& context) -> Result<Response> {
+    return data_response(stats_json(api, TRY(source_counts(context))));
+  });
 }
 
 // --- /status
@@ -215,9 +209,8 @@ void status(Api& api, const ExchangePtr& exchange) {
                            ? 0
                            : 100.0 * static_cast<double>(store.disk_used_bytes) /
                                  static_cast<double>(store.disk_total_bytes);
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object().member("version", api.version).member("uptime_seconds", uptime_seconds(api));
+  event::JsonObject out;
+  out.member("version", api.version).member("uptime_seconds", uptime_seconds(api));
   write_members(out, store.feature_level);
   const Health health = health_of(api);
   out.member("health", to_string(health.state));
@@ -254,8 +247,8 @@ void status(Api& api, const ExchangePtr& exchange) {
   out.name("retention").begin_object().member("policy", store.retention);
   write_retention(out, api, store);
   out.time_member("oldest_event", time_range(store).first);
-  out.end_object().end_object();
-  exchange->respond(data_response(text));
+  out.end_object();
+  exchange->respond(data_response(out.finish()));
 }
 
 }  // namespace

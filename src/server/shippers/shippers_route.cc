@@ -1,13 +1,13 @@
-#include "server/shippers/shippers_route.h"
-
-#include <utility>
+// GET /api/v1/shippers: who sent events recently, to any node, and what was refused.
 
 #include "data/event/json_writer.h"
 #include "platform/base/units.h"
 #include "server/routes/list_response.h"
 #include "server/routes/route_queue.h"
+#include "server/routes/routes.h"
 #include "services/auth/caller.h"
 #include "services/shippers/cluster_reports.h"
+#include "services/shippers/registry.h"
 
 namespace lynxdb::server {
 namespace {
@@ -23,20 +23,18 @@ std::string list_meta(const Api& api, const shippers::ClusterReports& found, boo
                       std::size_t total) {
   std::uint64_t evicted = 0;
   for (const shippers::NodeReport& report : found.reports) evicted += report.evicted;
-  std::string meta;
-  event::JsonWriter out(meta);
-  out.begin_object().member("total", total).member("scope", sees_all ? "all" : "own");
+  event::JsonObject out;
+  out.member("total", total).member("scope", sees_all ? "all" : "own");
   if (sees_all) out.member("evicted", evicted);
   // Here because even a key that may only write must know for how long it can retry.
   out.member("dedup_window", base::duration_text(api.ingest.limits().dedup_window.count()));
-  out.name("silent_nodes").strings(found.silent_nodes).end_object();
-  return meta;
+  out.name("silent_nodes").strings(found.silent_nodes);
+  return out.finish();
 }
 
-Response list_shippers(const Api& api, const shippers::Registry& registry,
-                       const messages::Messenger& messenger, const Request& request) {
-  const Result<ListPage> page = read_list_page(request);
-  if (!page) return error_response(page.error());
+Result<Response> list_shippers(const Api& api, const shippers::Registry& registry,
+                               const messages::Messenger& messenger, const Request& request) {
+  const ListPage page = TRY(read_list_page(request));
   const std::string_view refused = request.query.get("refused");
   if (!refused.empty() && refused != "true" && refused != "false")
     return validation_error("refused must be true or false");
@@ -49,7 +47,7 @@ Response list_shippers(const Api& api, const shippers::Registry& registry,
     if (refused != "true" || !summary.refusals.empty())
       items.push_back(shippers::summary_json(summary));
   }
-  return list_response(*page, "shippers", items, "",
+  return list_response(page, "shippers", items, "",
                        list_meta(api, found, viewer.sees_all, items.size()));
 }
 
@@ -58,15 +56,13 @@ Response list_shippers(const Api& api, const shippers::Registry& registry,
 void add_shippers_route(Router& router, Api& api, const shippers::Registry& registry,
                         const messages::Messenger& messenger) {
   // Not on the query or ingest pools: the list matters most when those are full.
-  auto handle = [&api, &registry, &messenger](const ExchangePtr& exchange) {
-    api.inquiries.submit(exchange, [&api, &registry, &messenger, exchange] {
-      exchange->respond(list_shippers(api, registry, messenger, exchange->request()));
-    });
+  const auto list = [&api, &registry, &messenger](Exchange& exchange) {
+    return list_shippers(api, registry, messenger, exchange.request());
   };
   router.add({.method = Method::kGet,
               .pattern = "/api/v1/shippers",
               .needs = auth::Permission::kAnyKey,
-              .handler = std::move(handle),
+              .handler = api.inquiries.answering(list),
               .parameters = {{"refused", "limit", "offset"}}});
 }
 

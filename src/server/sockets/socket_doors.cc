@@ -47,10 +47,8 @@ Result<Admission> admit_fluent(Gate& gate, const std::string& index, std::string
   route.pattern = "fluent.listen";
   route.needs = auth::Permission::kIngest;
   route.refusal = [](const Request&, const ApiError& error) {
-    Response response;
-    response.body =
-        error.code == "AUTH_REQUIRED" ? "the user name is not an API key" : error.message;
-    return response;
+    return Response{.body = error.code == "AUTH_REQUIRED" ? "the user name is not an API key"
+                                                          : error.message};
   };
   if (const std::optional<Response> refusal = gate.admit(head, route))
     return Error{ErrorCode::kForbidden, refusal->body};

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "platform/base/hash.h"
+#include "platform/base/percent_encoding.h"
 #include "platform/base/text.h"
 
 namespace lynxdb::server {
@@ -44,24 +45,12 @@ bool prefers_html(const Request& request) {
   return weight_in(accept, "text/html") > weight_in(accept, "application/json");
 }
 
-bool is_plain_in_url(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-         std::string_view("-._~").find(c) != std::string_view::npos;
-}
-
 // "?a=b", or "".
 std::string query_string_of(const Parameters& parameters) {
   std::string text;
-  const auto append = [&text](char before, std::string_view word) {
-    text += before;
-    for (const char c : word)
-      text += is_plain_in_url(c) ? std::string(1, c)
-                                 : fmt::format("%{:02X}", static_cast<unsigned char>(c));
-  };
-  for (const auto& [name, value] : parameters.all()) {
-    append(text.empty() ? '?' : '&', name);
-    append('=', value);
-  }
+  for (const auto& [name, value] : parameters.all())
+    text +=
+        (text.empty() ? '?' : '&') + base::percent_encode(name) + '=' + base::percent_encode(value);
   return text;
 }
 
@@ -73,15 +62,13 @@ std::string page_location(const Request& request) {
   const bool is_path =
       prefix.starts_with('/') && prefix.find("//") == std::string_view::npos &&
       !prefix.ends_with('/') &&
-      std::ranges::all_of(prefix, [](char c) { return c == '/' || is_plain_in_url(c); });
+      std::ranges::all_of(prefix, [](char c) { return c == '/' || base::is_unreserved_in_url(c); });
   return (is_path ? std::string(prefix) + "/ui/" : "ui/") + query_string_of(request.query);
 }
 
 Response page_sentence(int status, std::string text) {
-  Response response;
-  response.status = status;
-  response.content_type = kPlainText;
-  response.body = std::move(text);
+  Response response{
+      .status = status, .content_type = std::string(kPlainText), .body = std::move(text)};
   response.headers.add("Cache-Control", "no-store");
   return response;
 }

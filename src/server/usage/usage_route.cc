@@ -1,9 +1,9 @@
-#include "server/usage/usage_route.h"
-
+// GET /api/v1/usage.
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <cmath>
+#include <functional>
 #include <map>
 #include <utility>
 
@@ -13,8 +13,10 @@
 #include "platform/config/values.h"
 #include "server/query/internal_query.h"
 #include "server/routes/route_queue.h"
+#include "server/routes/routes.h"
 #include "services/auth/permission.h"
 #include "services/dashboards/builtins.h"
+#include "services/metering/usage_service.h"
 
 namespace lynxdb::server {
 namespace {
@@ -117,9 +119,8 @@ Response usage_by_labels(const Request& request, const UsageRequest& asked,
   usage::Counts total;
   for (const auto& [series, counts] : largest) total += counts;
   largest.resize(std::min<std::size_t>(largest.size(), asked.limit));
-  std::string data;
-  event::JsonWriter out(data);
-  out.begin_object().name("usage").begin_array();
+  event::JsonObject out;
+  out.name("usage").begin_array();
   for (const auto& [series, counts] : largest) {
     out.begin_object();
     for (const usage::Dimension& dimension : asked.by) {
@@ -134,15 +135,10 @@ Response usage_by_labels(const Request& request, const UsageRequest& asked,
   out.end_object().name("quotas").begin_array();
   for (const usage::QuotaStatus& status : service.quotas().statuses())
     write_quota_status(status, out);
-  out.end_array().end_object();
-  std::string meta;
-  event::JsonWriter meta_out(meta);
-  meta_out.begin_object()
-      .member("total", groups.size())
-      .name("silent_nodes")
-      .strings(all.silent_nodes)
-      .end_object();
-  return data_response(data, meta);
+  out.end_array();
+  event::JsonObject meta;
+  meta.member("total", groups.size()).name("silent_nodes").strings(all.silent_nodes);
+  return data_response(out.finish(), meta.finish());
 }
 
 // Patterns come from the stored events: ingest pays nothing for them, and they keep no text that
@@ -152,9 +148,8 @@ Result<Response> usage_by_pattern(const Request& request, const UsageRequest& as
   const std::string text = fmt::format("{} {} | head {}", TRY(from_clause(request, "source")),
                                        dashboards::kPatternBytesQuery, asked.limit);
   const auto running = TRY(context.start_text(text, {asked.from_ns, asked.to_ns}));
-  std::string data;
-  event::JsonWriter out(data);
-  out.begin_object().name("usage").begin_array();
+  event::JsonObject out;
+  out.name("usage").begin_array();
   while (const std::optional<event::EventBatch> batch = TRY(running->next())) {
     for (std::size_t row = 0; row < batch->rows(); ++row) {
       out.begin_object();
@@ -163,23 +158,22 @@ Result<Response> usage_by_pattern(const Request& request, const UsageRequest& as
       out.end_object();
     }
   }
-  out.end_array().end_object();
+  out.end_array();
   context.finished(*running);
-  return data_response(data, context.meta_json({}));
+  return data_response(out.finish(), context.meta_json({}));
 }
 
-void answer_usage(Api& api, metering::UsageService& service, const ExchangePtr& exchange) {
+void answer_usage(Api& api, const ExchangePtr& exchange) {
   const std::int64_t now_ns = api.clock.wall_ns();
   const Result<UsageRequest> read = read_usage_request(exchange->request(), now_ns);
   if (!read) return exchange->respond(error_response(read.error()));
   if (read->by_pattern)
-    return api.query.submit(
-        exchange, {}, [&api, exchange, asked = *read](queries::QueryContext& context) {
-          Result<Response> response = usage_by_pattern(exchange->request(), asked, context);
-          return response ? *std::move(response) : api.query.failure(response.error());
-        });
+    return api.query.submit(exchange, {},
+                            [exchange, asked = *read](queries::QueryContext& context) {
+                              return usage_by_pattern(exchange->request(), asked, context);
+                            });
   // Not on the query pool: usage matters most when that is full.
-  api.inquiries.submit(exchange, [&service, exchange, asked = *read, now_ns] {
+  api.inquiries.submit(exchange, [&service = api.usage, exchange, asked = *read, now_ns] {
     exchange->respond(
         usage_by_labels(exchange->request(), asked, service, now_ns / kUsageNsPerSecond));
   });
@@ -187,12 +181,11 @@ void answer_usage(Api& api, metering::UsageService& service, const ExchangePtr& 
 
 }  // namespace
 
-void add_usage_route(Router& router, Api& api, metering::UsageService& service) {
+void add_usage_route(Router& router, Api& api) {
   router.add({.method = Method::kGet,
               .pattern = "/api/v1/usage",
               .needs = auth::Permission::kMonitor,
-              .handler = [&api, &service](
-                             const ExchangePtr& exchange) { answer_usage(api, service, exchange); },
+              .handler = std::bind_front(answer_usage, std::ref(api)),
               .cancellable = true,
               .parameters = {{"by", "from", "to", "index", "source", "key", "limit"}}});
 }

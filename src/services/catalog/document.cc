@@ -23,7 +23,6 @@ namespace {
 
 constexpr std::size_t kDepthMax = 32;
 constexpr std::size_t kTreeBytesMax = std::size_t{8} << 20U;
-constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
 
 std::string_view take_line(std::string_view& text) {
   const std::string_view line = text.substr(0, std::min(text.find('\n'), text.size() - 1) + 1);
@@ -233,7 +232,7 @@ std::vector<DocumentText> split_documents(std::string_view file) {
   constexpr std::string_view kBlank = " \t\r\n";
   std::vector<DocumentText> documents;
   std::optional<DocumentText> next = DocumentText{file, 1};  // Until it proves to have content.
-  if (file.starts_with(kByteOrderMark)) file.remove_prefix(kByteOrderMark.size());
+  if (file.starts_with(base::kByteOrderMark)) file.remove_prefix(base::kByteOrderMark.size());
   for (std::size_t number = 1; !file.empty(); ++number) {
     const DocumentText here{file, number};
     std::string_view line = take_line(file);

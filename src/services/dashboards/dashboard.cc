@@ -63,9 +63,8 @@ std::string value_json(const spl2::Literal& value) {
 }
 
 std::string to_json(const Dashboard& dashboard) {
-  std::string json;
-  event::JsonWriter out(json);
-  out.begin_object().member("dashboard", dashboard.name).member("title", dashboard.title);
+  event::JsonObject out;
+  out.member("dashboard", dashboard.name).member("title", dashboard.title);
   out.member("description", dashboard.description).member("since", dashboard.since);
   out.member("refresh", dashboard.refresh).member("comment", dashboard.comment);
   if (dashboard.dialect != spl2::Dialect::kLynx)
@@ -74,8 +73,8 @@ std::string to_json(const Dashboard& dashboard) {
   for (const Variable& variable : dashboard.variables) write_variable_json(variable, out);
   out.end_object().name("panels").begin_array();
   for (const Panel& panel : dashboard.panels) write_panel_json(panel, out);
-  out.end_array().end_object();
-  return json;
+  out.end_array();
+  return out.finish();
 }
 
 }  // namespace lynxdb::dashboards

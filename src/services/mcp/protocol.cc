@@ -169,12 +169,11 @@ class Request {
     return error_reply(id_, 400, kInvalidParams, fmt::format("params._meta must have {}", key));
   }
   Reply unsupported(std::string_view version) const {
-    std::string data;
-    event::JsonWriter out(data);
-    out.begin_object().name("supported").begin_array().string(kStatelessVersion);
+    event::JsonObject out;
+    out.name("supported").begin_array().string(kStatelessVersion);
     for (const std::string_view older : kHandshakeVersions) out.string(older);
-    out.end_array().member("requested", version).end_object();
-    return error_reply(id_, 400, kUnsupportedVersion, "unsupported protocol version", data);
+    out.end_array().member("requested", version);
+    return error_reply(id_, 400, kUnsupportedVersion, "unsupported protocol version", out.finish());
   }
 
   std::string_view id_;

@@ -89,9 +89,8 @@ RateHistory::Lines RateHistory::collect() {
 std::string rates_json(std::span<const std::string> lines, std::int64_t now_ns) {
   const std::int64_t last = now_ns / kRateStepNs;
   const std::vector<RateHistory::Counts> steps = summed_steps(lines, last);
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object().member("interval_seconds", RateHistory::kStep.count());
+  event::JsonObject out;
+  out.member("interval_seconds", RateHistory::kStep.count());
   out.name("points").begin_array();
   std::int64_t begin_ns = (last + 1 - std::ssize(steps)) * kRateStepNs;
   for (const RateHistory::Counts& counts : steps) {
@@ -105,8 +104,8 @@ std::string rates_json(std::span<const std::string> lines, std::int64_t now_ns) 
     out.member("events", rate(counts.events)).member("queries", rate(counts.queries)).end_object();
     begin_ns += kRateStepNs;
   }
-  out.end_array().end_object();
-  return text;
+  out.end_array();
+  return out.finish();
 }
 
 }  // namespace lynxdb::metering

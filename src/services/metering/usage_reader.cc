@@ -41,16 +41,13 @@ class UsageSource final : public query::Source {
   };
 
   static std::string text_of(const usage::Row& row) {
-    std::string text;
-    event::JsonWriter out(text);
-    out.begin_object();
+    event::JsonObject out;
     for (const usage::Dimension& dimension : usage::kDimensions)
       if (const std::string& name = row.series.*dimension.member; !name.empty())
         out.member(dimension.name, name);
     for (const usage::Measure& measure : usage::kMeasures)
       out.member(measure.name, row.counts.*measure.member);
-    out.end_object();
-    return text;
+    return out.finish();
   }
 
   static event::EventBatch batch_of(std::span<const NodeRow> rows) {

@@ -172,9 +172,8 @@ std::vector<Summary> merge(const std::vector<NodeReport>& reports) {
 std::string summary_json(const Summary& summary) {
   const Identity& id = summary.identity;
   const double per_second = static_cast<double>(summary.events_last_minute) / 60;
-  std::string json;
-  event::JsonWriter out(json);
-  out.begin_object().member("protocol", id.protocol).member("client", text_or_null(id.client));
+  event::JsonObject out;
+  out.member("protocol", id.protocol).member("client", text_or_null(id.client));
   out.member("agent", text_or_null(id.agent));
   out.member("key", text_or_null(id.key_name)).member("key_id", text_or_null(id.key_id));
   out.member("events", summary.events);
@@ -190,8 +189,8 @@ std::string summary_json(const Summary& summary) {
   if (!summary.warning.empty()) out.member("warning", summary.warning);
   out.name("refusals").begin_array();
   for (const Refusals& refusals : summary.refusals) write_refusals(out, refusals);
-  out.end_array().end_object();
-  return json;
+  out.end_array();
+  return out.finish();
 }
 
 }  // namespace lynxdb::shippers

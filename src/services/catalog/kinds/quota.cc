@@ -1,6 +1,5 @@
 #include "services/catalog/kinds/quota.h"
 
-#include <algorithm>
 #include <utility>
 
 #include "platform/base/ascii.h"

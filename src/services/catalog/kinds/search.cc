@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <utility>
-#include <vector>
 
 #include "data/event/time/time_expression.h"
 #include "platform/base/clock.h"

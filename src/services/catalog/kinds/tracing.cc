@@ -1,7 +1,6 @@
 #include "services/catalog/kinds/tracing.h"
 
 #include <string>
-#include <vector>
 
 namespace lynxdb::catalog {
 namespace {
