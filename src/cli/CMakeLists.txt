@@ -35,7 +35,7 @@ lynxdb_module(cli
           dashboards/panel_runs.cc dashboards/panel_text.cc
           definitions/change_plan.cc definitions/definition_files.cc
           deletes/delete_output.cc deletes/find_text.cc
-          demo/child_process.cc demo/demo_alerts.cc demo/live_view.cc demo/local_cluster.cc demo/logs.cc
+          demo/child_process.cc demo/live_view.cc demo/local_cluster.cc demo/logs.cc
           demo/history.cc demo/picture.cc demo/question.cc demo/sender.cc
           diff/compared_rows.cc diff/written_range.cc
           doctor/bundle.cc doctor/local_node.cc doctor/report.cc doctor/server_repair.cc

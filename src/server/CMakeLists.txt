@@ -13,7 +13,7 @@ lynxdb_module(server
           doors/journal_route.cc doors/loki_routes.cc doors/otlp_grpc.cc doors/otlp_grpc_call.cc
           doors/otlp_routes.cc doors/firehose.cc
           es/es_ingest.cc es/es_pipelines.cc es/es_response.cc es/es_search.cc es/filter_path.cc es/probes.cc
-          exact/exact_export.cc exact/exact_import.cc
+          exact/exact_import.cc
           http/body_reader.cc http/body_stream.cc http/chunked_decoder.cc http/client_address.cc http/compression.cc http/connection.cc
           http/errors.cc http/exchange.cc http/front.cc http/http_server.cc http/known_parameters.cc http/message.cc
           http/request_framing.cc http/response_head.cc http/router.cc http/tls_context.cc http/upload_pump.cc
@@ -26,7 +26,7 @@ lynxdb_module(server
           loki/tail_messages.cc loki/tail_route.cc
           loki/rule_routes.cc loki/rule_states.cc
           lookups/lookup_routes.cc lookups/query_writer.cc
-          metrics/cluster_status.cc metrics/limit_status.cc metrics/memory_report.cc metrics/metric_names.cc metrics/store_status.cc
+          metrics/cluster_status.cc metrics/memory_report.cc metrics/metric_names.cc metrics/store_status.cc
           pipelines/pipeline_routes.cc
           query/batch_request.cc query/batch_route.cc query/cache_routes.cc query/explain_reads.cc query/histogram_query.cc
           query/http_queries.cc query/internal_query.cc query/json_values.cc query/query_request.cc

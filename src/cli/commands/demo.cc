@@ -3,11 +3,12 @@
 #include <limits>
 #include <memory>
 #include <optional>
+#include <string>
+#include <string_view>
 #include <utility>
 
 #include "cli/build_info.h"
 #include "cli/command.h"
-#include "cli/demo/demo_alerts.h"
 #include "cli/demo/history.h"
 #include "cli/demo/live_view.h"
 #include "cli/demo/local_cluster.h"
@@ -19,6 +20,7 @@
 #include "cli/remote/server_target.h"
 #include "node/instance.h"
 #include "platform/base/thread.h"
+#include "platform/client/http_client.h"
 #include "platform/config/server_config.h"
 #include "query/output/number_text.h"
 #include "server/ui/page.h"
@@ -244,6 +246,33 @@ int Demo::check_count(std::uint64_t before) {
                         " acknowledged");
   if (found == sender_.acknowledged()) return kExitOk;
   return command_error(session_, "the cluster does not hold what it acknowledged");
+}
+
+constexpr std::string_view kDemoAlerts = R"(alerts: demo
+interval: 5s
+query_offset: 1s
+rules:
+  - alert: Deadlock
+    expr: source=postgres "deadlock detected"
+    by: [host]
+    repeat: 1m
+  - alert: GatewayErrors
+    expr: source=api-gateway status>=500 | stats count by service | where count >= 2
+    window: 30s
+    labels: {severity: critical}
+    annotations:
+      summary: "{{ $labels.service }} failed {{ $value }} requests in 30 seconds"
+)";
+
+// Keeps a group named `demo` that is already there. Errors: those of the client; kUnavailable.
+Result<> define_demo_alerts(client::HttpClient& client) {
+  const client::Response response = TRY(client.send({.method = "PUT",
+                                                     .path = "/api/v1/definitions/alerts/demo",
+                                                     .headers = {{"If-None-Match", "*"}},
+                                                     .body = kDemoAlerts,
+                                                     .total_max = std::chrono::seconds(20)}));
+  if (response.status == 200 || response.status == 412) return {};
+  return Error{ErrorCode::kUnavailable, "the server answered " + std::to_string(response.status)};
 }
 
 int Demo::run() {

@@ -3,6 +3,7 @@
 #include <utility>
 #include <variant>
 
+#include "data/event/attached_fields.h"
 #include "data/event/json_writer.h"
 #include "data/input/exact_format.h"
 #include "query/engine/parse_query.h"
@@ -12,7 +13,6 @@
 #include "query/output/writer.h"
 #include "query/spl2/traits.h"
 #include "server/auth/gate.h"
-#include "server/exact/exact_export.h"
 #include "server/http/body_stream.h"
 #include "server/http/compression.h"
 #include "server/lookups/query_writer.h"
@@ -24,6 +24,7 @@
 #include "services/queries/job.h"
 #include "services/queries/materialized.h"
 #include "services/queries/query_result.h"
+#include "services/queries/query_service.h"
 #include "services/queries/unsearched_indexes.h"
 
 namespace lynxdb::server {
@@ -304,6 +305,15 @@ Result<QueryPtr> with_only_lines(const QueryPtr& query, queries::QueryContext& c
   auto copy = std::make_shared<spl2::Query>(*query);
   copy->main = std::move(pipeline);
   return QueryPtr(std::move(copy));
+}
+
+// Opens the context's view so that whole events also carry the names of their attached fields.
+query::OpenSource with_attached_names(queries::QueryContext& context) {
+  return [&context](const std::vector<spl2::SourceName>& names, query::ScanRequest request,
+                    query::Execution& execution) -> Result<query::SourcePtr> {
+    if (request.all_fields) request.fields.emplace_back(event::kAttachedNames);
+    return TRY(context.view())->open(names, request, execution);
+  };
 }
 
 void stream(Api& api, const ExchangePtr& exchange) {

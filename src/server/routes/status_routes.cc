@@ -1,15 +1,19 @@
 // /health, /stats, /status: how the server is.
+#include <fmt/format.h>
+
 #include <memory>
+#include <span>
 
 #include "consensus/metadata/metadata_store.h"
 #include "consensus/metadata/views.h"
 #include "data/event/json_writer.h"
+#include "ingest/core/index_owner.h"
+#include "platform/base/limit_hits.h"
 #include "server/auth/gate.h"
 #include "server/auth/local_caller.h"
 #include "server/backup/backup_api.h"
 #include "server/connection_limit.h"
 #include "server/live/event_streams.h"
-#include "server/metrics/limit_status.h"
 #include "server/metrics/memory_report.h"
 #include "server/metrics/metric_names.h"
 #include "server/routes/index_routes.h"
@@ -197,6 +201,28 @@ StoreStatus without_own_indexes(const Api& api, StoreStatus store) {
   store.events -= audit->events;
   store.indexes.erase(audit);
   return store;
+}
+
+// `indexes`: how many are stored, including the server's own.
+void write_limit_status(event::JsonWriter& out, std::span<const base::LimitHit> hits,
+                        std::size_t indexes) {
+  out.name("limits").begin_object().name("reached").begin_array();
+  for (const base::LimitHit& hit : hits) {
+    out.begin_object().member("limit", hit.limit).member("team", hit.tenant);
+    out.member("count", hit.count).member("last_at", event::ValueView::timestamp(hit.last_ns));
+    out.member("message", hit.message).end_object();
+  }
+  out.end_array().name("warnings").begin_array();
+  if (indexes >= ingest::kIndexesMax)
+    out.string(fmt::format(
+        "there are {} indexes, and the limit is {}: only teams that have few can create more",
+        indexes, ingest::kIndexesMax));
+  for (const base::LimitHit& hit : hits)
+    out.string(fmt::format("{} reached the limit {} {}: {}",
+                           hit.tenant.empty() ? "unrestricted clients" : "team " + hit.tenant,
+                           hit.limit, hit.count == 1 ? "once" : fmt::format("{} times", hit.count),
+                           hit.message));
+  out.end_array().end_object();
 }
 
 void status(Api& api, const ExchangePtr& exchange) {

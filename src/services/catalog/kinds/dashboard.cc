@@ -10,6 +10,7 @@
 #include "platform/base/ascii.h"
 #include "platform/base/numbers.h"
 #include "platform/base/suggest.h"
+#include "platform/base/text.h"
 #include "platform/base/units.h"
 #include "platform/base/utf8.h"
 #include "query/engine/engine.h"
@@ -284,13 +285,9 @@ const Kind kDashboardKind = {.name = "dashboard",
 Result<Dashboard> read_dashboard(std::string_view text) {
   const Node root = TRY(parse_document(text));
   Dashboard dashboard = TRY(read_dashboard_tree(root));
-  if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
+  base::take_prefix(text, base::kByteOrderMark);
   std::vector<std::string_view> lines;
-  while (!text.empty()) {
-    const std::string_view line = text.substr(0, text.find('\n'));
-    lines.push_back(line.substr(0, line.size() - (line.ends_with('\r') ? 1 : 0)));
-    text.remove_prefix(std::min(line.size() + 1, text.size()));
-  }
+  while (!text.empty()) lines.push_back(base::take_line(text));
   std::size_t previous_line = root.children.front().line;
   if (dashboard.comment.empty()) dashboard.comment = comment_above(lines, previous_line - 1);
   for (std::size_t i = 0; i < dashboard.panels.size(); ++i) {
