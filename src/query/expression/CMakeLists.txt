@@ -8,7 +8,6 @@ lynxdb_module(expression NO_TSAN
           functions/json.cc functions/json_text.cc functions/math.cc functions/multivalue.cc
           functions/network.cc functions/regex.cc functions/split.cc functions/templates.cc functions/text.cc functions/time.cc
           functions/unicode_case.cc
-          functions/sed.cc
           nodes/arithmetic.cc nodes/columns.cc nodes/compare.cc nodes/expression.cc nodes/field.cc
           nodes/json_path.cc nodes/logic.cc nodes/membership.cc nodes/text_match.cc nodes/time_value.cc
           nodes/values.cc

@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <atomic>
 #include <functional>
-#include <thread>
 #include <utility>
 
 #include "query/execution/allocation_meter.h"
 #include "query/execution/expression_memory.h"
+#include "query/execution/parallel_tasks.h"
 #include "query/execution/spill.h"
 #include "query/groups/aggregation_partitions.h"
 #include "query/groups/first_groups.h"
@@ -24,26 +24,16 @@ constexpr std::size_t kPartitionsAhead = 4;
 
 Result<> MergedGroups::for_each(std::span<GroupPartition* const> partitions,
                                 const std::function<Result<bool>(GroupPartition&)>& work) {
-  std::atomic<std::size_t> next{0};
-  const auto run = [&, meter = AllocationMeter::current()]() -> Result<> {
+  std::atomic<bool> has_ended{false};
+  const auto task = [&, meter = AllocationMeter::current()](std::size_t p) -> Result<> {
+    if (has_ended) return {};
     const MeterScope metered(meter);
     const ExpressionMemory scope(execution_);  // For interrupted().
-    for (std::size_t p = next++; p < partitions.size(); p = next++) {
-      const MergeTurn turn(execution_);
-      if (!TRY(work(*partitions[p]))) next = partitions.size();
-    }
+    const MergeTurn turn(execution_);
+    if (!TRY(work(*partitions[p]))) has_ended = true;
     return {};
   };
-  std::vector<Result<>> results(
-      std::max<std::size_t>(1, std::min(execution_.threads, partitions.size())));
-  std::vector<std::thread> others;
-  for (std::size_t i = 1; i < results.size(); ++i)
-    others.emplace_back([&, i] { results[i] = run(); });
-  results[0] = run();
-  for (std::thread& thread : others) thread.join();
-  for (const Result<>& result : results)
-    if (!result) return result;
-  return {};
+  return run_tasks(partitions.size(), execution_, task);
 }
 
 Result<std::optional<GroupPartition>> MergedGroups::read_if_it_fits(

@@ -10,7 +10,7 @@
 
 #include "platform/base/text_hash.h"
 #include "query/execution/budget_error.h"
-#include "query/lookups/parallel_tasks.h"
+#include "query/execution/parallel_tasks.h"
 #include "query/lookups/table_cache.h"
 
 namespace lynxdb::lookups {
@@ -59,13 +59,14 @@ class IndexBuilder {
   }
 
   Result<std::shared_ptr<const LookupIndex>> build() {
-    TRY(run_tasks(table_.blocks(), execution_, std::bind_front(&IndexBuilder::read_block, this)));
+    TRY(query::run_tasks(table_.blocks(), execution_,
+                         std::bind_front(&IndexBuilder::read_block, this)));
     auto index = std::make_shared<LookupIndex>();
     base::MemoryReservation slots(execution_.memory);
     index->memory_bytes = TRY(reserve_slots(slots));
     std::vector<std::vector<event::ColumnPtr>*> columns;
     for (auto& [column, pieces] : pieces_) columns.push_back(&pieces);
-    TRY(run_tasks(1 + columns.size(), execution_, [&](std::size_t task) -> Result<> {
+    TRY(query::run_tasks(1 + columns.size(), execution_, [&](std::size_t task) -> Result<> {
       if (task > 0) return join_pieces(*columns[task - 1]);
       index->matcher.keys = KeyTable(std::move(keys_));
       return {};

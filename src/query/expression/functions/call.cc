@@ -21,28 +21,27 @@ using event::ValueView;
 
 namespace {
 
-bool is_long_constant(const Operand& operand) {
+bool is_long_constant(const std::optional<Value>& constant) {
   constexpr std::size_t kLongConstantBytes = 4096;
-  return operand.is_constant() && made_bytes(operand.constant()) > kLongConstantBytes;
+  return constant && made_bytes(*constant) > kLongConstantBytes;
 }
 
 class Call final : public Expression {
  public:
   Call(FunctionArguments arguments, RowFunction function)
-      : Expression(arguments), function_(std::move(function)) {
-    for (ExpressionPtr& argument : arguments) operands_.emplace_back(std::move(argument));
-    for (std::size_t i = 0; i < operands_.size(); ++i)
-      if (!operands_[i].is_constant()) varying_.push_back(i);
+      : Expression(std::move(arguments)), function_(std::move(function)) {
+    for (std::size_t i = 0; i < operands().size(); ++i)
+      if (!constants_.emplace_back(constant_value(*operands()[i]))) varying_.push_back(i);
     // A whole column cannot be interrupted, and each row may cost as much as the constant is long.
-    if (std::ranges::any_of(operands_, is_long_constant)) function_.whole = nullptr;
+    if (std::ranges::any_of(constants_, is_long_constant)) function_.whole = nullptr;
   }
 
   ColumnPtr evaluate(const EventBatch& batch) const override {
-    std::vector<ColumnPtr> columns(operands_.size());
-    for (std::size_t i = 0; i < operands_.size(); ++i) {
-      if (!operands_[i].is_constant())
-        columns[i] = operands_[i].evaluate(batch);
-      else if (operands_[i].constant().is_null() && !function_.sees_nulls)
+    std::vector<ColumnPtr> columns(constants_.size());
+    for (std::size_t i = 0; i < constants_.size(); ++i) {
+      if (!constants_[i])
+        columns[i] = operands()[i]->evaluate(batch);
+      else if (constants_[i]->is_null() && !function_.sees_nulls)
         return Column::nulls(batch.rows());
     }
     return apply(columns, batch.rows());
@@ -68,9 +67,9 @@ class Call final : public Expression {
 
   ColumnPtr by_row(const std::vector<ColumnPtr>& columns, std::size_t rows) const {
     ColumnBuilder builder;
-    std::vector<ValueView> values(operands_.size());
-    for (std::size_t i = 0; i < operands_.size(); ++i)
-      if (operands_[i].is_constant()) values[i] = argument(operands_[i].constant());
+    std::vector<ValueView> values(constants_.size());
+    for (std::size_t i = 0; i < constants_.size(); ++i)
+      if (constants_[i]) values[i] = argument(*constants_[i]);
     for (std::size_t row = 0; row < rows && !interrupted(); ++row) {
       bool null = false;
       for (const std::size_t i : varying_) {
@@ -135,8 +134,8 @@ class Call final : public Expression {
   }
 
   RowFunction function_;
-  std::vector<Operand> operands_;
-  std::vector<std::size_t> varying_;  // Operands that are no constants.
+  std::vector<std::optional<Value>> constants_;  // Of each operand.
+  std::vector<std::size_t> varying_;             // Operands that are no constants.
 };
 
 }  // namespace

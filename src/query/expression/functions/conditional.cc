@@ -15,20 +15,6 @@ using event::EventBatch;
 
 namespace {
 
-// Gives the rows that have no source yet, and whose condition is true, to `source`; how many.
-std::size_t choose_true(const std::vector<std::uint8_t>& fits, std::uint8_t source,
-                        std::vector<std::uint8_t>& choice) {
-  // Without a branch, which would go wrong often.
-  const std::uint8_t* fit = fits.data();
-  std::uint32_t taken = 0;
-  for (std::uint8_t& chosen : choice) {
-    const unsigned takes = unsigned{chosen == kNoSource} & unsigned{*fit++ == kTrue};
-    chosen = takes != 0 ? source : chosen;
-    taken += takes;
-  }
-  return taken;
-}
-
 // The value beside the first condition that is true. A last operand without one is the default.
 ColumnPtr evaluate_case(Operands pairs, const EventBatch& batch) {
   std::vector<std::uint8_t> choice(batch.rows(), kNoSource);
@@ -38,7 +24,8 @@ ColumnPtr evaluate_case(Operands pairs, const EventBatch& batch) {
     const bool is_default = i + 1 == pairs.size();
     const std::vector<std::uint8_t> fits =
         is_default ? std::vector(choice.size(), kTrue) : to_ternary(*pairs[i]->evaluate(batch));
-    const std::size_t taken = choose_true(fits, static_cast<std::uint8_t>(sources.size()), choice);
+    const std::size_t taken =
+        choose_where(fits, kTrue, static_cast<std::uint8_t>(sources.size()), choice);
     if (taken == 0) continue;
     sources.push_back(pairs[is_default ? i : i + 1]->evaluate(batch));
     if (taken == batch.rows()) return sources.front();

@@ -1,6 +1,7 @@
 #include "query/expression/functions/function.h"
 
 #include <algorithm>
+#include <ranges>
 #include <string_view>
 #include <unordered_map>
 
@@ -13,9 +14,9 @@ Table make_table() {
   Table table;
   for (const std::span<const Function> family :
        {conditional_functions(), conversion_functions(), text_functions(), regex_functions(),
-        sed_functions(), math_functions(), time_functions(), multivalue_functions(),
-        json_functions(), network_functions(), hash_functions(), list_building_functions(),
-        numeric_functions(), splunk_json_functions()})
+        math_functions(), time_functions(), multivalue_functions(), json_functions(),
+        network_functions(), hash_functions(), list_building_functions(), numeric_functions(),
+        splunk_json_functions()})
     for (const Function& function : family) table.emplace(function.name, &function);
   return table;
 }
@@ -33,8 +34,7 @@ const Function* find_function(std::string_view name) {
 }
 
 std::vector<std::string_view> scalar_function_names() {
-  std::vector<std::string_view> names;
-  for (const auto& [name, function] : table()) names.push_back(name);
+  std::vector<std::string_view> names = table() | std::views::keys | std::ranges::to<std::vector>();
   std::sort(names.begin(), names.end());
   return names;
 }

@@ -53,7 +53,6 @@ std::span<const Function> conditional_functions();
 std::span<const Function> conversion_functions();
 std::span<const Function> text_functions();
 std::span<const Function> regex_functions();
-std::span<const Function> sed_functions();
 std::span<const Function> math_functions();
 std::span<const Function> time_functions();
 std::span<const Function> multivalue_functions();

@@ -192,63 +192,45 @@ std::string object_text(const std::vector<JsonMember>& members) {
   return out += '}';
 }
 
-std::string replace_at(std::string_view text, std::span<const Step> steps,
-                       std::optional<std::string_view> value);
-
-// The text of a member or element that does not exist yet: what the rest of the path builds in an
-// empty object.
-std::string new_piece(std::span<const Step> rest, std::string_view value) {
-  if (rest.empty()) return std::string(value);
-  return replace_at(rest.front().kind == Step::Kind::kKey ? "{}" : "[]", rest, value);
-}
-
-std::string replace_in_object(std::vector<JsonMember> members, std::span<const Step> steps,
-                              std::optional<std::string_view> value) {
-  const auto place = find_member(members, steps[0].key);
-  const std::span<const Step> rest = steps.subspan(1);
-  std::string key;
-  std::string piece;
-  if (place && !value && rest.empty()) {
-    members.erase(members.begin() + static_cast<std::ptrdiff_t>(*place));
-  } else if (place) {
-    piece = rest.empty() ? std::string(*value) : replace_at(members[*place].value, rest, value);
-    members[*place].value = piece;
-  } else if (value) {
-    event::append_json_string(steps[0].key, key);
-    piece = new_piece(rest, *value);
-    members.push_back({key, piece});
-  }
-  return object_text(members);
-}
-
-std::string replace_in_array(std::vector<std::string_view> elements, std::span<const Step> steps,
-                             std::optional<std::string_view> value) {
-  const auto place = element_index(steps[0].index, elements.size());
-  const std::span<const Step> rest = steps.subspan(1);
-  std::string piece;
-  if (place && *place < elements.size()) {
-    if (!value && rest.empty()) {
-      elements.erase(elements.begin() + static_cast<std::ptrdiff_t>(*place));
-    } else {
-      piece = rest.empty() ? std::string(*value) : replace_at(elements[*place], rest, value);
-      elements[*place] = piece;
-    }
-  } else if (place && value) {
-    piece = new_piece(rest, *value);
-    elements.push_back(piece);
-  }
-  return json_array_text(elements);
-}
-
+// `steps` is not empty unless there is a value.
 std::string replace_at(std::string_view text, std::span<const Step> steps,
                        std::optional<std::string_view> value) {
-  if (steps.front().kind == Step::Kind::kKey)
-    if (auto members = json_members(text))
-      return replace_in_object(*std::move(members), steps, value);
-  if (steps.front().kind == Step::Kind::kIndex)
-    if (auto elements = json_elements(text))
-      return replace_in_array(*std::move(elements), steps, value);
-  return std::string(text);
+  if (steps.empty()) return std::string(*value);
+  const Step& step = steps.front();
+  const std::span<const Step> rest = steps.subspan(1);
+  const bool removes = !value && rest.empty();
+  // What the rest of the path is applied to in a member or element that does not exist yet.
+  const std::string_view empty =
+      !rest.empty() && rest.front().kind == Step::Kind::kKey ? "{}" : "[]";
+  std::string piece;
+
+  if (auto members = step.kind == Step::Kind::kKey ? json_members(text) : std::nullopt) {
+    const auto place = find_member(*members, step.key);
+    std::string key;
+    if (place && removes) {
+      members->erase(members->begin() + static_cast<std::ptrdiff_t>(*place));
+    } else if (place) {
+      piece = replace_at((*members)[*place].value, rest, value);
+      (*members)[*place].value = piece;
+    } else if (value) {
+      event::append_json_string(step.key, key);
+      piece = replace_at(empty, rest, value);
+      members->push_back({key, piece});
+    }
+    return object_text(*members);
+  }
+
+  auto elements = step.kind == Step::Kind::kIndex ? json_elements(text) : std::nullopt;
+  if (!elements) return std::string(text);
+  const auto place = element_index(step.index, elements->size());
+  if (place == elements->size() && value) elements->push_back(empty);
+  if (place && *place < elements->size() && removes) {
+    elements->erase(elements->begin() + static_cast<std::ptrdiff_t>(*place));
+  } else if (place && *place < elements->size()) {
+    piece = replace_at((*elements)[*place], rest, value);
+    (*elements)[*place] = piece;
+  }
+  return json_array_text(*elements);
 }
 
 }  // namespace
@@ -266,7 +248,7 @@ std::optional<std::string> json_replace(std::string_view text, const JsonPath& p
                                         std::optional<std::string_view> value) {
   const std::optional<std::string_view> whole = only_value(text);
   if (!whole) return std::nullopt;
-  if (path.steps().empty()) return value ? std::optional(std::string(*value)) : std::nullopt;
+  if (path.steps().empty() && !value) return std::nullopt;
   return replace_at(*whole, path.steps(), value);
 }
 

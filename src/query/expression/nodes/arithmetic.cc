@@ -2,6 +2,7 @@
 // by row through arithmetic_values.
 #include <algorithm>
 #include <cmath>
+#include <functional>
 #include <memory>
 #include <utility>
 
@@ -45,12 +46,6 @@ struct Side {
   }
   ValueView view(std::size_t row) const { return column != nullptr ? column->view(row) : constant; }
   NullBitmap nulls() const { return column != nullptr ? column->null_bitmap() : NullBitmap{}; }
-};
-
-template <typename T>
-struct EveryRow {
-  T value;
-  T operator[](std::size_t) const { return value; }
 };
 
 // Calls `function(a, b)` with both sides indexable by row.
@@ -133,22 +128,14 @@ std::vector<double> as_doubles(const Side& side, std::size_t rows) {
 ColumnPtr floats_fast(Op op, const Side& a, const Side& b, std::size_t rows) {
   std::vector<double> x = as_doubles(a, rows);
   const std::vector<double> y = as_doubles(b, rows);
-  switch (op) {
-    case Op::kAdd:
-      for (std::size_t row = 0; row < rows; ++row) x[row] += y[row];
-      break;
-    case Op::kSub:
-      for (std::size_t row = 0; row < rows; ++row) x[row] -= y[row];
-      break;
-    case Op::kMul:
-      for (std::size_t row = 0; row < rows; ++row) x[row] *= y[row];
-      break;
-    case Op::kDiv:
-      for (std::size_t row = 0; row < rows; ++row) x[row] /= y[row];
-      break;
-    default:
-      for (std::size_t row = 0; row < rows; ++row) x[row] = std::fmod(x[row], y[row]);
-  }
+  const auto combine = [&](auto operation) {
+    for (std::size_t row = 0; row < rows; ++row) x[row] = operation(x[row], y[row]);
+  };
+  if (op == Op::kAdd) combine(std::plus());
+  if (op == Op::kSub) combine(std::minus());
+  if (op == Op::kMul) combine(std::multiplies());
+  if (op == Op::kDiv) combine(std::divides());
+  if (op == Op::kMod) combine([](double p, double q) { return std::fmod(p, q); });
   return Column::floats(std::move(x), merge_nulls(a.nulls(), b.nulls()));
 }
 
@@ -289,15 +276,6 @@ ColumnPtr apply(Op op, const Side& a, const Side& b, std::size_t rows, TimeOpera
   return by_row(op, a, b, rows, operand);
 }
 
-bool is_written_number(const Operand& operand) {
-  return operand.is_constant() && single(operand.constant()).type() != Type::kTimestamp;
-}
-
-Side side_of(const Operand& operand, const EventBatch& batch) {
-  if (operand.is_constant()) return {nullptr, single(operand.constant())};
-  return {operand.evaluate(batch), {}};
-}
-
 ColumnPtr negated_numbers(const ColumnPtr& column) {
   if (column->kind() == Kind::kDictionary) return map_dictionary(column, negated_numbers);
   if (column->kind() == Kind::kFloat) {
@@ -314,16 +292,17 @@ ColumnPtr negated_numbers(const ColumnPtr& column) {
 }  // namespace
 
 ExpressionPtr make_arithmetic(Op op, ExpressionPtr a, ExpressionPtr b, spl2::StoredRules rules) {
-  const Operand x(a);
-  const Operand y(b);
-  TimeOperand time = TimeOperand::kDuration;
-  if (rules.subtracts_epoch_times())
-    time =
-        is_written_number(x) || is_written_number(y) ? TimeOperand::kConstant : TimeOperand::kData;
-  return make_node({std::move(a), std::move(b)}, [=](Operands, const EventBatch& batch) {
+  const std::optional<event::Value> x = constant_value(*a);
+  const std::optional<event::Value> y = constant_value(*b);
+  const bool has_written_number =
+      (x && single(*x).type() != Type::kTimestamp) || (y && single(*y).type() != Type::kTimestamp);
+  TimeOperand time = has_written_number ? TimeOperand::kConstant : TimeOperand::kData;
+  if (!rules.subtracts_epoch_times()) time = TimeOperand::kDuration;
+  return make_node({std::move(a), std::move(b)}, [=](Operands sides, const EventBatch& batch) {
     // Constant on both sides is folded when compiled, but for the fold itself.
-    const Side left = y.is_constant() ? Side{x.evaluate(batch), {}} : side_of(x, batch);
-    return apply(op, left, side_of(y, batch), batch.rows(), time);
+    const Side left = x && !y ? Side{nullptr, single(*x)} : Side{sides[0]->evaluate(batch), {}};
+    const Side right = y ? Side{nullptr, single(*y)} : Side{sides[1]->evaluate(batch), {}};
+    return apply(op, left, right, batch.rows(), time);
   });
 }
 

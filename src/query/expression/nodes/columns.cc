@@ -247,13 +247,13 @@ ColumnPtr choose_strings(std::span<const ColumnPtr> sources, std::span<const std
 
 }  // namespace
 
-std::size_t choose_present(const Column& column, std::uint8_t source,
-                           std::span<std::uint8_t> choice) {
-  const std::vector<std::uint8_t> nulls = column.null_flags();
-  const std::uint8_t* is_null = nulls.data();
+// Without a branch, which would go wrong often.
+std::size_t choose_where(std::span<const std::uint8_t> flags, std::uint8_t wanted,
+                         std::uint8_t source, std::span<std::uint8_t> choice) {
+  const std::uint8_t* flag = flags.data();
   std::uint32_t taken = 0;
   for (std::uint8_t& chosen : choice) {
-    const unsigned takes = unsigned{chosen == kNoSource} & unsigned{*is_null++ == 0};
+    const unsigned takes = unsigned{chosen == kNoSource} & unsigned{*flag++ == wanted};
     chosen = takes != 0 ? source : chosen;
     taken += takes;
   }
@@ -263,7 +263,7 @@ std::size_t choose_present(const Column& column, std::uint8_t source,
 ColumnPtr first_present(std::span<const ColumnPtr> sources) {
   std::vector<std::uint8_t> choice(sources.front()->size(), kNoSource);
   for (std::size_t s = 0; s < sources.size(); ++s)
-    choose_present(*sources[s], static_cast<std::uint8_t>(s), choice);
+    choose_where(sources[s]->null_flags(), 0, static_cast<std::uint8_t>(s), choice);
   return choose(sources, choice);
 }
 

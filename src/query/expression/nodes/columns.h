@@ -10,21 +10,11 @@
 
 namespace lynxdb::query {
 
-// One operand of a node, and its value when it is the same for all rows. Immutable.
-class Operand {
- public:
-  explicit Operand(ExpressionPtr expression)
-      : expression_(std::move(expression)), constant_(constant_value(*expression_)) {}
-
-  bool is_constant() const { return constant_.has_value(); }
-  const event::Value& constant() const { return *constant_; }
-  event::ColumnPtr evaluate(const event::EventBatch& batch) const {
-    return expression_->evaluate(batch);
-  }
-
- private:
-  ExpressionPtr expression_;
-  std::optional<event::Value> constant_;
+// A constant in place of a column's values.
+template <typename T>
+struct EveryRow {
+  T value;
+  T operator[](std::size_t) const { return value; }
 };
 
 // Three-valued logic as bytes, ordered so that AND is min, OR is max and NOT is 2 - x.
@@ -72,9 +62,9 @@ event::ColumnPtr map_dictionary(const event::ColumnPtr& column, Function functio
 inline constexpr std::uint8_t kNoSource = 0xff;
 event::ColumnPtr choose(std::span<const event::ColumnPtr> sources,
                         std::span<const std::uint8_t> choice);
-// Gives the rows that have no source yet, and a value in `column`, to `source`; how many they are.
-std::size_t choose_present(const event::Column& column, std::uint8_t source,
-                           std::span<std::uint8_t> choice);
+// Gives the rows that have no source yet, and the flag `wanted`, to `source`; how many they are.
+std::size_t choose_where(std::span<const std::uint8_t> flags, std::uint8_t wanted,
+                         std::uint8_t source, std::span<std::uint8_t> choice);
 // Row i is that of the first source in which it is not null. There are 1 to 255 sources.
 event::ColumnPtr first_present(std::span<const event::ColumnPtr> sources);
 

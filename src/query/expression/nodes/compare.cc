@@ -39,18 +39,9 @@ auto with_operator(Op op, Function function) {
   }
 }
 
-template <typename T>
-std::vector<std::uint8_t> against_constant(Op op, std::span<const T> values, T constant) {
-  std::vector<std::uint8_t> result(values.size());
-  with_operator(op, [&](auto compare) {
-    for (std::size_t row = 0; row < values.size(); ++row)
-      result[row] = compare(values[row], constant) ? 1 : 0;
-  });
-  return result;
-}
-
-template <typename T>
-std::vector<std::uint8_t> against_column(Op op, std::span<const T> a, std::span<const T> b) {
+// `b`: as many values, or EveryRow.
+template <typename T, typename Other>
+std::vector<std::uint8_t> against(Op op, std::span<const T> a, Other b) {
   std::vector<std::uint8_t> result(a.size());
   with_operator(op, [&](auto compare) {
     for (std::size_t row = 0; row < a.size(); ++row) result[row] = compare(a[row], b[row]) ? 1 : 0;
@@ -79,7 +70,7 @@ constexpr double kExactIntMax = 9007199254740992.0;
 ColumnPtr ints_against(Op op, const Column& column, ValueView number) {
   const std::span<const std::int64_t> values = column.int_values();
   if (number.type() == Type::kInt)
-    return Column::bools(against_constant(op, values, number.as_int()), column.null_bitmap());
+    return Column::bools(against(op, values, EveryRow{number.as_int()}), column.null_bitmap());
   const double limit = number.as_float();
   return Column::bools(
       by_order(op, values.size(),
@@ -96,10 +87,10 @@ ColumnPtr floats_against(Op op, const Column& column, ValueView number) {
           by_order(op, values.size(),
                    [&](std::size_t row) { return -event::compare_int_float(limit, values[row]); }),
           column.null_bitmap());
-    return Column::bools(against_constant(op, values, static_cast<double>(limit)),
+    return Column::bools(against(op, values, EveryRow{static_cast<double>(limit)}),
                          column.null_bitmap());
   }
-  return Column::bools(against_constant(op, values, number.as_float()), column.null_bitmap());
+  return Column::bools(against(op, values, EveryRow{number.as_float()}), column.null_bitmap());
 }
 
 ColumnPtr texts_against(Op op, const Column& column, std::string_view text) {
@@ -150,15 +141,15 @@ ColumnPtr compare_to_constant(Op op, const ColumnPtr& column, ValueView constant
       if (constant.type() == Type::kTimestamp || constant.type() == Type::kInt ||
           constant.type() == Type::kString) {
         if (const std::optional<std::int64_t> limit = time_of(constant, now_ns))
-          return Column::bools(against_constant(op, column->int_values(), *limit),
+          return Column::bools(against(op, column->int_values(), EveryRow{*limit}),
                                column->null_bitmap());
         if (constant.type() == Type::kString) return incomparable(op, *column);
       }
       break;
     case Kind::kBool:
       if (constant.type() == Type::kBool)
-        return Column::bools(against_constant(op, column->bool_values(),
-                                              static_cast<std::uint8_t>(constant.as_bool())),
+        return Column::bools(against(op, column->bool_values(),
+                                     EveryRow{static_cast<std::uint8_t>(constant.as_bool())}),
                              column->null_bitmap());
       break;
     case Kind::kString: {
@@ -194,14 +185,14 @@ ColumnPtr compare_columns(Op op, const Column& a, const Column& b, std::int64_t 
     switch (a.kind()) {
       case Kind::kInt:
       case Kind::kTimestamp:
-        return Column::bools(against_column(op, a.int_values(), b.int_values()), nulls());
+        return Column::bools(against(op, a.int_values(), b.int_values()), nulls());
       case Kind::kFloat:
-        return Column::bools(against_column(op, a.float_values(), b.float_values()), nulls());
+        return Column::bools(against(op, a.float_values(), b.float_values()), nulls());
       case Kind::kBool:
-        return Column::bools(against_column(op, a.bool_values(), b.bool_values()), nulls());
+        return Column::bools(against(op, a.bool_values(), b.bool_values()), nulls());
       case Kind::kString:
         if (op == Op::kEq || op == Op::kNe)
-          return Column::bools(against_column(op, a.string_values(), b.string_values()), nulls());
+          return Column::bools(against(op, a.string_values(), b.string_values()), nulls());
         break;
       default:
         break;

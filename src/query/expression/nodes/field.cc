@@ -50,7 +50,7 @@ class Candidates {
 
   void add(ColumnPtr source) {
     const std::size_t taken =
-        choose_present(*source, static_cast<std::uint8_t>(sources_.size()), choice_);
+        choose_where(source->null_flags(), 0, static_cast<std::uint8_t>(sources_.size()), choice_);
     missing_ -= taken;
     if (taken > 0) sources_.push_back(std::move(source));
   }

@@ -243,12 +243,8 @@ void RegexReplacement::add_group(std::string_view reference) {
   groups_used_ = std::max(groups_used_, index + 1);
 }
 
-bool RegexReplacement::apply(std::string_view text, std::string& out, std::size_t bytes_max) const {
-  return apply_to_matches(text, 1, std::numeric_limits<std::size_t>::max(), out, bytes_max);
-}
-
-bool RegexReplacement::apply_to_matches(std::string_view text, std::size_t first, std::size_t last,
-                                        std::string& out, std::size_t bytes_max) const {
+bool RegexReplacement::apply(std::string_view text, std::string& out, std::size_t bytes_max,
+                             std::size_t first, std::size_t last) const {
   // The engine is faster the fewer groups it is asked for.
   boost::container::small_vector<std::string_view, 4> room(groups_used_);
   const std::span<std::string_view> groups(room.data(), room.size());

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <limits>
 #include <memory>
 #include <optional>
@@ -95,13 +96,10 @@ class RegexReplacement {
   // A reference to a group that `regex` does not have stands for nothing.
   RegexReplacement(RegexPtr regex, std::string_view replacement);
 
-  // `text` with every match replaced, appended to `out`. False (and nothing appended) when there is
-  // no match. Stops in the middle when `out` has more than `bytes_max` bytes.
-  bool apply(std::string_view text, std::string& out,
-             std::size_t bytes_max = std::numeric_limits<std::size_t>::max()) const;
-  // The same for the matches numbered `first` to `last`, counted from 1.
-  bool apply_to_matches(std::string_view text, std::size_t first, std::size_t last,
-                        std::string& out, std::size_t bytes_max) const;
+  // `text` with the matches numbered `first` to `last` replaced, appended to `out`. False (and
+  // nothing appended) when there is none. Stops in the middle when `out` has more than `bytes_max`.
+  bool apply(std::string_view text, std::string& out, std::size_t bytes_max = SIZE_MAX,
+             std::size_t first = 1, std::size_t last = SIZE_MAX) const;
 
  private:
   struct Piece {

@@ -8,12 +8,6 @@
 namespace lynxdb::query {
 namespace {
 
-void add_parts_in_order(const RegexTree& tree, std::vector<const RegexTree*>& parts) {
-  if (tree.kind != RegexTree::Kind::kSequence && tree.kind != RegexTree::Kind::kGroup)
-    return parts.push_back(&tree);
-  for (const RegexTree& part : tree.parts) add_parts_in_order(part, parts);
-}
-
 // The text that `parts` begin with; `size`: how many of them it takes.
 std::optional<RegexLandmarks> leading_text(std::span<const RegexTree* const> parts,
                                            std::size_t& size) {
@@ -58,8 +52,10 @@ std::size_t worth_of(const RegexLandmarks& landmarks) {
 }  // namespace
 
 std::vector<const RegexTree*> parts_in_order(const RegexTree& tree) {
+  if (tree.kind != RegexTree::Kind::kSequence && tree.kind != RegexTree::Kind::kGroup)
+    return {&tree};
   std::vector<const RegexTree*> parts;
-  add_parts_in_order(tree, parts);
+  for (const RegexTree& part : tree.parts) parts.append_range(parts_in_order(part));
   return parts;
 }
 

@@ -88,7 +88,9 @@ bool needs_time(const spl2::Aggregate& aggregate) { return find(aggregate.functi
 
 bool needs_order(const spl2::Aggregate& aggregate) { return find(aggregate.function).needs_order; }
 
-event::ColumnPtr AggregateStates::finish(std::span<const std::uint32_t> groups, Hints&) const {
+event::ColumnPtr AggregateStates::finish(std::span<const std::uint32_t> groups,
+                                         Hints& hints) const {
+  hint_at_estimates(groups, hints);
   event::ColumnBuilder builder;
   builder.reserve(groups.size());
   for (const std::uint32_t group : groups) {

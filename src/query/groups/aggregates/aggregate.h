@@ -1,6 +1,7 @@
 // Aggregates in partial / merge / final form: the same for workers, spilled runs, segments, nodes.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <memory>
 #include <span>
@@ -55,7 +56,10 @@ class AggregateStates {
   // The result of one group so far (streamstats).
   virtual event::Value current(std::size_t group) const = 0;
   // Says so if that result is an estimate which nobody asked for.
-  virtual void hint_at_estimate(std::size_t /*group*/, Hints& /*hints*/) const {}
+  void hint_at_estimate(std::size_t group, Hints& hints) const {
+    hint_at_estimates(std::array{static_cast<std::uint32_t>(group)}, hints);
+  }
+  virtual void hint_at_estimates(std::span<const std::uint32_t> /*groups*/, Hints&) const {}
   // Error: kInvalidArgument if the group's result must be exact, but a stored state that was merged
   // into it lacks values.
   virtual Result<> check_exact(std::size_t /*group*/) const { return {}; }

@@ -22,7 +22,6 @@ namespace {
 using event::Column;
 using event::Kind;
 using event::Value;
-using event::ValueView;
 
 // Hashes on their way to their groups: many at a time, so that their slots come from memory
 // together.
@@ -99,15 +98,14 @@ class DistinctStates final : public AggregateStates {
   event::ColumnPtr finish(std::span<const std::uint32_t> groups, Hints& hints) const override {
     std::vector<std::int64_t> counts;
     counts.reserve(groups.size());
-    for (const std::uint32_t group : groups) {
-      counts.push_back(count(group));
-      hint_at_estimate(group, hints);
-    }
+    for (const std::uint32_t group : groups) counts.push_back(count(group));
+    hint_at_estimates(groups, hints);
     return Column::ints(std::move(counts));
   }
   Value current(std::size_t group) const override { return Value::integer(count(group)); }
-  void hint_at_estimate(std::size_t group, Hints& hints) const override {
-    if (!hints_ || !sets_[group].is_estimate()) return;
+  void hint_at_estimates(std::span<const std::uint32_t> groups, Hints& hints) const override {
+    const auto is_estimate = [this](std::uint32_t group) { return sets_[group].is_estimate(); };
+    if (!hints_ || std::ranges::none_of(groups, is_estimate)) return;
     hints.add_estimate(fmt::format(
         "dc(): counts above {} are estimates, with a standard error of 0.29 %", exact_max_));
   }

@@ -156,13 +156,6 @@ class Distribution {
   bool stays_exact_;
 };
 
-void hint_at_percentile_error(double relative_error, Hints& hints) {
-  if (relative_error == 0) return;
-  hints.add_estimate(fmt::format(
-      "percentiles of more than {} values are estimates, within {} % of the exact value",
-      kGroupValuesMax, std::ceil(relative_error * 1000) / 10));
-}
-
 class PercentileStates final : public AggregateStates {
  public:
   explicit PercentileStates(const spl2::Aggregate& aggregate)
@@ -200,9 +193,6 @@ class PercentileStates final : public AggregateStates {
 
   Value at(std::size_t group, const Percentile& p) const { return states_[group].percentile(p); }
   Value current(std::size_t group) const override { return at(group, percentile_); }
-  void hint_at_estimate(std::size_t group, Hints& hints) const override {
-    hint_at_percentile_error(states_[group].relative_error(), hints);
-  }
 
   Result<> check_exact(std::size_t group) const override {
     if (!is_exact_ || states_[group].relative_error() == 0) return {};
@@ -211,16 +201,14 @@ class PercentileStates final : public AggregateStates {
                  "ask for an estimate, as with p50() or p95(), or read the events"};
   }
 
-  using AggregateStates::finish;
-  event::ColumnPtr finish(std::span<const std::uint32_t> groups, Hints& hints) const override {
-    hint_at_estimates(groups, hints);
-    return AggregateStates::finish(groups, hints);
-  }
-  void hint_at_estimates(std::span<const std::uint32_t> groups, Hints& hints) const {
+  void hint_at_estimates(std::span<const std::uint32_t> groups, Hints& hints) const override {
     double error = 0;
     for (const std::uint32_t group : groups)
       error = std::max(error, states_[group].relative_error());
-    hint_at_percentile_error(error, hints);
+    if (error == 0) return;
+    hints.add_estimate(fmt::format(
+        "percentiles of more than {} values are estimates, within {} % of the exact value",
+        kGroupValuesMax, std::ceil(error * 1000) / 10));
   }
 
   void encode(std::size_t group, std::string& out) const override { states_[group].encode(out); }
@@ -261,13 +249,8 @@ class OtherPercentileStates final : public AggregateStates {
   void merge(const AggregateStates&, std::span<const std::uint32_t>) override {}
 
   Value current(std::size_t group) const override { return owner_.at(group, percentile_); }
-  void hint_at_estimate(std::size_t group, Hints& hints) const override {
-    owner_.hint_at_estimate(group, hints);
-  }
-  using AggregateStates::finish;
-  event::ColumnPtr finish(std::span<const std::uint32_t> groups, Hints& hints) const override {
+  void hint_at_estimates(std::span<const std::uint32_t> groups, Hints& hints) const override {
     owner_.hint_at_estimates(groups, hints);
-    return AggregateStates::finish(groups, hints);
   }
 
   void encode(std::size_t group, std::string& out) const override { owner_.encode(group, out); }

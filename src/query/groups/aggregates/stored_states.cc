@@ -55,8 +55,8 @@ class MergingStates final : public AggregateStates {
 
   void resize(std::size_t groups) override { states_->resize(groups); }
   event::Value current(std::size_t group) const override { return states_->current(group); }
-  void hint_at_estimate(std::size_t group, Hints& hints) const override {
-    states_->hint_at_estimate(group, hints);
+  void hint_at_estimates(std::span<const std::uint32_t> groups, Hints& hints) const override {
+    states_->hint_at_estimates(groups, hints);
   }
   void encode(std::size_t group, std::string& out) const override { states_->encode(group, out); }
   Result<> decode_append(std::string_view& bytes) override { return states_->decode_append(bytes); }

@@ -68,7 +68,11 @@ class SumStates final : public AggregateStates {
     for (std::size_t g = 0; g < from.states_.size() && !interrupted(); ++g) {
       ahead.at(g);
       const SumState& share = from.states_[g];
-      if (share.count != 0) merge_state(states_[mapping[g]], from, share);
+      if (share.count == 0) continue;
+      SumState& state = states_[mapping[g]];
+      if (!merge_short(state, share)) [[unlikely]]
+        merge_exactly(state, from, share);
+      state.count += share.count;
     }
   }
 
@@ -189,12 +193,6 @@ class SumStates final : public AggregateStates {
                                if (++size == values.size()) add_them();
                              });
     add_them();
-  }
-
-  void merge_state(SumState& state, const SumStates& from, const SumState& share) {
-    if (!merge_short(state, share)) [[unlikely]]
-      merge_exactly(state, from, share);
-    state.count += share.count;
   }
 
   template <typename V>

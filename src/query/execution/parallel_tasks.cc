@@ -1,13 +1,13 @@
-#include "query/lookups/parallel_tasks.h"
+#include "query/execution/parallel_tasks.h"
 
 #include <algorithm>
 #include <atomic>
 #include <thread>
 #include <vector>
 
-namespace lynxdb::lookups {
+namespace lynxdb::query {
 
-Result<> run_tasks(std::size_t count, const query::Execution& execution,
+Result<> run_tasks(std::size_t count, const Execution& execution,
                    const std::function<Result<>(std::size_t)>& task) {
   std::vector<Result<>> results(count);
   std::atomic<std::size_t> next{0};
@@ -26,4 +26,4 @@ Result<> run_tasks(std::size_t count, const query::Execution& execution,
   return {};
 }
 
-}  // namespace lynxdb::lookups
+}  // namespace lynxdb::query
