@@ -67,12 +67,10 @@ class Cancellation {
 
 // One per running query; outlives every operator of it. Thread-safe members only.
 struct Execution {
-  Execution(std::size_t memory_limit_bytes, SpillSpace& spill_space)
-      : memory(memory_limit_bytes), spill(spill_space) {}
   // As a part of something larger: ends when `parent` does, takes its memory from `pool`. Both may
   // be null, and must outlive it.
-  Execution(std::size_t memory_limit_bytes, SpillSpace& spill_space, const Cancellation* parent,
-            base::MemoryBudget* pool)
+  Execution(std::size_t memory_limit_bytes, SpillSpace& spill_space,
+            const Cancellation* parent = nullptr, base::MemoryBudget* pool = nullptr)
       : memory(memory_limit_bytes, pool), spill(spill_space), cancellation(parent) {}
 
   base::MemoryBudget memory;

@@ -126,52 +126,32 @@ void SpillSpace::release(std::uint64_t bytes) {
 
 // --- SpillFile -----------------------------------------------------------------------------------
 
-struct SpillFile::Impl {
-  std::unique_ptr<io::File> file;
-  bool reading = false;
-  std::size_t plain_blocks = 0;     // That are written before compression is tried again.
-  std::string pending;              // Written, not yet in the file.
-  std::uint64_t file_bytes = 0;     // In the file.
-  std::uint64_t read_offset = 0;    // Of the byte after `window`.
-  std::string window;               // Read ahead.
-  std::size_t window_position = 0;  // First unused byte of `window`.
-
-  // Takes `bytes` from where the last call ended. Fewer are there only in a damaged file.
-  Result<std::string> take(std::uint64_t bytes);
-  Result<> fill();
-  std::uint64_t unread() const {
-    return file_bytes - read_offset + (window.size() - window_position);
-  }
-};
-
-Result<> SpillFile::Impl::fill() {
-  window.resize(
-      static_cast<std::size_t>(std::min<std::uint64_t>(kBufferBytes, file_bytes - read_offset)));
-  window_position = 0;
+Result<> SpillFile::fill() {
+  window_.resize(
+      static_cast<std::size_t>(std::min<std::uint64_t>(kBufferBytes, size_bytes_ - read_end_)));
+  window_used_ = 0;
   const std::size_t got =
-      TRY(file->read_at(read_offset, std::as_writable_bytes(std::span(window))));
-  if (got < window.size()) return damaged();
-  read_offset += got;
+      TRY(file_->read_at(read_end_, std::as_writable_bytes(std::span(window_))));
+  if (got < window_.size()) return damaged();
+  read_end_ += got;
   return {};
 }
 
-Result<std::string> SpillFile::Impl::take(std::uint64_t bytes) {
+Result<std::string> SpillFile::take(std::uint64_t bytes) {
   if (bytes > unread()) return damaged();
-  if (window_position == window.size() && bytes < kBufferBytes) TRY(fill());
+  if (window_used_ == window_.size() && bytes < kBufferBytes) TRY(fill());
   const auto size = static_cast<std::size_t>(bytes);
   std::string out(size, '\0');
-  const std::size_t buffered = std::min(size, window.size() - window_position);
-  std::copy_n(window.data() + window_position, buffered, out.data());
-  window_position += buffered;
+  const std::size_t buffered = std::min(size, window_.size() - window_used_);
+  std::copy_n(window_.data() + window_used_, buffered, out.data());
+  window_used_ += buffered;
   if (buffered == size) return out;
 
   const auto rest = std::as_writable_bytes(std::span(out).subspan(buffered));
-  if (TRY(file->read_at(read_offset, rest)) < rest.size()) return damaged();
-  read_offset += rest.size();
+  if (TRY(file_->read_at(read_end_, rest)) < rest.size()) return damaged();
+  read_end_ += rest.size();
   return out;
 }
-
-SpillFile::SpillFile(SpillSpace& space) : impl_(std::make_unique<Impl>()), space_(space) {}
 
 SpillFile::~SpillFile() { space_.release(size_bytes_); }
 
@@ -188,7 +168,7 @@ Result<std::unique_ptr<SpillFile>> SpillFile::create(SpillSpace& space) {
   std::unique_ptr<SpillFile> spill(new SpillFile(space));
   auto file = io::posix().open(path, io::OpenMode::kCreate);
   if (!file) return with_remedy(std::move(file).error());
-  spill->impl_->file = *std::move(file);
+  spill->file_ = *std::move(file);
   TRY(io::posix().remove(path));
   return spill;
 }
@@ -200,44 +180,43 @@ Result<> SpillFile::append(const event::EventBatch& batch) {
 }
 
 Result<> SpillFile::append_bytes(std::string_view block) {
-  LYNXDB_CHECK(!impl_->reading);
+  LYNXDB_CHECK(!reading_);
   std::string packed;
   if (space_.used_bytes() + block.size() < std::min(kPlainBytesMax, space_.bytes_max_ / 16)) {
-    impl_->plain_blocks = 0;
-  } else if (impl_->plain_blocks > 0) {
-    --impl_->plain_blocks;
+    plain_blocks_ = 0;
+  } else if (plain_blocks_ > 0) {
+    --plain_blocks_;
   } else if (packed = compressed(block); block.size() >= kJudgedBytesMin) {
-    if (packed.empty() || packed.size() > block.size() / 3 * 2) impl_->plain_blocks = kPlainBlocks;
+    if (packed.empty() || packed.size() > block.size() / 3 * 2) plain_blocks_ = kPlainBlocks;
   }
   const std::string_view payload = packed.empty() ? block : std::string_view(packed);
   TRY(space_.reserve(kHeaderBytes + payload.size()));
   size_bytes_ += kHeaderBytes + payload.size();
 
-  append_header(packed.empty() ? kPlain : kLz4, payload, block.size(), impl_->pending);
-  if (impl_->pending.size() + payload.size() <= kBufferBytes) {
-    impl_->pending += payload;
+  append_header(packed.empty() ? kPlain : kLz4, payload, block.size(), pending_);
+  if (pending_.size() + payload.size() <= kBufferBytes) {
+    pending_ += payload;
     return {};
   }
-  TRY(impl_->file->append(impl_->pending));
-  impl_->pending.clear();
-  return impl_->file->append(payload);
+  TRY(file_->append(pending_));
+  pending_.clear();
+  return file_->append(payload);
 }
 
 Result<> SpillFile::finish() {
-  LYNXDB_CHECK(!impl_->reading);
-  if (!impl_->pending.empty()) TRY(impl_->file->append(impl_->pending));
-  impl_->pending = {};
-  impl_->file_bytes = size_bytes_;
-  impl_->reading = true;
+  LYNXDB_CHECK(!reading_);
+  if (!pending_.empty()) TRY(file_->append(pending_));
+  pending_ = {};
+  reading_ = true;
   return {};
 }
 
 Result<std::optional<std::string>> SpillFile::next_bytes() {
-  LYNXDB_CHECK(impl_->reading);
-  if (impl_->unread() == 0) return std::optional<std::string>();
-  const std::string head = TRY(impl_->take(kHeaderBytes));
+  LYNXDB_CHECK(reading_);
+  if (unread() == 0) return std::optional<std::string>();
+  const std::string head = TRY(take(kHeaderBytes));
   const BlockHeader header = parse_header(head);
-  std::string stored = TRY(impl_->take(header.stored_bytes));
+  std::string stored = TRY(take(header.stored_bytes));
   const std::uint32_t head_crc = base::crc32c(std::string_view(head).substr(sizeof(header.crc)));
   if (base::crc32c(stored, head_crc) != header.crc) return damaged();
   return std::optional<std::string>(TRY(payload_of(header, std::move(stored))));
@@ -252,10 +231,10 @@ Result<std::optional<event::EventBatch>> SpillFile::next() {
 }
 
 Result<> SpillFile::rewind() {
-  LYNXDB_CHECK(impl_->reading);
-  impl_->read_offset = 0;
-  impl_->window.clear();
-  impl_->window_position = 0;
+  LYNXDB_CHECK(reading_);
+  read_end_ = 0;
+  window_.clear();
+  window_used_ = 0;
   return {};
 }
 

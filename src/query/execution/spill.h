@@ -10,6 +10,7 @@
 
 #include "data/event/event_batch.h"
 #include "platform/base/result.h"
+#include "platform/io/file.h"
 #include "query/execution/execution.h"
 
 namespace lynxdb::query {
@@ -55,11 +56,21 @@ class SpillFile {
   std::uint64_t size_bytes() const { return size_bytes_; }
 
  private:
-  struct Impl;
-  explicit SpillFile(SpillSpace& space);
-  std::unique_ptr<Impl> impl_;
+  explicit SpillFile(SpillSpace& space) : space_(space) {}
+  // Takes `bytes` from where the last call ended. Fewer are there only in a damaged file.
+  Result<std::string> take(std::uint64_t bytes);
+  Result<> fill();
+  std::uint64_t unread() const { return size_bytes_ - read_end_ + window_.size() - window_used_; }
+
   SpillSpace& space_;
   std::uint64_t size_bytes_ = 0;
+  std::unique_ptr<io::File> file_;
+  bool reading_ = false;
+  std::size_t plain_blocks_ = 0;  // That are written before compression is tried again.
+  std::string pending_;           // Written, not yet in the file.
+  std::uint64_t read_end_ = 0;    // The offset of the byte after window_.
+  std::string window_;            // Read ahead.
+  std::size_t window_used_ = 0;
 };
 
 // What a command holds in memory before it begins to spill, although the query may have more: the

@@ -142,7 +142,7 @@ class Compiler {
     const bool keeps_digits = wide_integers_of(expr) == WideIntegers::kLiteral;
     for (const spl2::ExprPtr& arg : expr.args) {
       args.push_back(TRY(keeps_digits ? with_digits(arg, depth + 1) : compile(*arg, depth + 1)));
-      constant = constant && dynamic_cast<const Literal*>(args.back().get()) != nullptr;
+      constant = constant && constant_value(*args.back());
     }
     constant = constant && is_quick_to_fold(expr, args);
     ExpressionPtr node = TRY(placed(build(expr, std::move(args)), expr.span));
@@ -226,8 +226,7 @@ class Compiler {
   // A false operand decides an AND, a true one an OR, whatever the others are.
   static bool any_constant(const std::vector<ExpressionPtr>& args, bool wanted) {
     return std::any_of(args.begin(), args.end(), [&](const ExpressionPtr& arg) {
-      const auto* literal = dynamic_cast<const Literal*>(arg.get());
-      return literal != nullptr && truth(literal->value()) == wanted;
+      return truth(constant_value(*arg).value_or(Value())) == wanted;
     });
   }
 

@@ -1,8 +1,8 @@
 #include "query/groups/group_rows.h"
 
 #include <algorithm>
-#include <iterator>
 #include <numeric>
+#include <utility>
 
 #include "data/event/column_codec.h"
 #include "data/event/row_weights.h"
@@ -27,10 +27,22 @@ ColumnPtr repeats(const ExplodedKeys& keys, std::size_t rows) {
   return builder.finish();
 }
 
+// Replaces each column that is not null by change(column).
+template <typename Change>
+void change_columns(GroupColumns& all, const Change& change) {
+  const auto replace = [&](ColumnPtr& column) {
+    if (column) column = change(column);
+  };
+  std::ranges::for_each(all.keys, replace);
+  std::ranges::for_each(all.arguments, replace);
+  replace(all.time);
+  replace(all.weights);
+}
+
 }  // namespace
 
 GroupInputs::GroupInputs(const AggregationSpec& spec, const event::EventBatch& batch)
-    : size(batch.rows()), weights(event::find_weights(batch)), sequence(batch.sequence()) {
+    : GroupColumns{batch.rows(), {}, {}, nullptr, event::find_weights(batch), batch.sequence()} {
   keys.reserve(spec.keys.size());
   for (const AggregationSpec::Key& key : spec.keys) keys.push_back(key.expr->evaluate(batch));
   if (spec.overflows) std::ranges::transform(keys, keys.begin(), escape_overflow_keys);
@@ -44,31 +56,21 @@ GroupInputs GroupInputs::slice(std::size_t begin, std::size_t end) const {
   GroupInputs part = *this;
   part.first_row += begin;
   part.size = end - begin;
-  const auto narrow = [&](ColumnPtr& column) {
-    if (column) column = event::slice(column, begin, part.size);
-  };
-  std::ranges::for_each(part.keys, narrow);
-  std::ranges::for_each(part.arguments, narrow);
-  narrow(part.time);
-  narrow(part.weights);
+  change_columns(part,
+                 [&](const ColumnPtr& column) { return event::slice(column, begin, part.size); });
   return part;
 }
 
 GroupRows::GroupRows(const AggregationSpec& spec, GroupInputs inputs)
-    : arguments(std::move(inputs.arguments)),
-      time(std::move(inputs.time)),
-      weights(std::move(inputs.weights)),
-      sequence(inputs.sequence) {
+    : GroupColumns(std::move(static_cast<GroupColumns&>(inputs))) {
   ExplodedKeys exploded = explode_lists(
-      std::move(inputs.keys),
+      std::exchange(keys, {}),
       {.keeps_repeats = spec.keeps_repeats, .overflows = spec.overflows, .carried = arguments});
-  size = exploded.exploded ? exploded.rows.size() : inputs.size;
-  const auto repeat = [&](ColumnPtr& column) {
-    if (column && exploded.exploded) column = event::take(column, exploded.rows);
-  };
-  std::ranges::for_each(arguments, repeat);
-  repeat(time);
-  repeat(weights);
+  if (exploded.exploded) {
+    size = exploded.rows.size();
+    change_columns(*this,
+                   [&](const ColumnPtr& column) { return event::take(column, exploded.rows); });
+  }
   for (std::size_t i = 0; i < arguments.size(); ++i)
     if (spec.calls[i].repeats_of_last_key) arguments[i] = repeats(exploded, size);
   keys = std::move(exploded.columns);
@@ -80,16 +82,10 @@ GroupRows::GroupRows(const AggregationSpec& spec, GroupInputs inputs)
 }
 
 GroupRows GroupRows::take(std::span<const std::uint32_t> rows) const {
-  const auto of_rows = [&](const ColumnPtr& column) {
-    return column ? event::take(column, rows) : nullptr;
-  };
   GroupRows taken;
+  static_cast<GroupColumns&>(taken) = *this;
   taken.size = rows.size();
-  std::ranges::transform(keys, std::back_inserter(taken.keys), of_rows);
-  std::ranges::transform(arguments, std::back_inserter(taken.arguments), of_rows);
-  taken.time = of_rows(time);
-  taken.weights = of_rows(weights);
-  taken.sequence = sequence;
+  change_columns(taken, [&](const ColumnPtr& column) { return event::take(column, rows); });
   taken.batch_rows.assign(rows.begin(), rows.end());
   if (!batch_rows.empty())
     for (std::uint32_t& row : taken.batch_rows) row = batch_rows[row];

@@ -12,23 +12,27 @@
 
 namespace lynxdb::query {
 
+struct GroupColumns {
+  std::size_t size = 0;
+  std::vector<event::ColumnPtr> keys;
+  std::vector<event::ColumnPtr> arguments;  // Of each call; null where it has none.
+  event::ColumnPtr time;                    // Null if no call needs it.
+  event::ColumnPtr weights;                 // event::kRowEvents, or null.
+  std::uint64_t sequence = 0;
+};
+
 // One row for each event.
-struct GroupInputs {
+struct GroupInputs : GroupColumns {
   GroupInputs(const AggregationSpec& spec, const event::EventBatch& batch);
 
   GroupInputs slice(std::size_t begin, std::size_t end) const;
 
   std::size_t first_row = 0;  // In the batch.
-  std::size_t size = 0;
-  std::vector<event::ColumnPtr> keys;
-  std::vector<event::ColumnPtr> arguments;  // These are as in GroupRows.
-  event::ColumnPtr time;
-  event::ColumnPtr weights;
-  std::uint64_t sequence = 0;
 };
 
-// An event with lists in its keys has one row for each combination of their elements.
-struct GroupRows {
+// An event with lists in its keys has one row for each combination of their elements, so
+// these keys hold no lists.
+struct GroupRows : GroupColumns {
   GroupRows() = default;
   GroupRows(const AggregationSpec& spec, GroupInputs inputs);
   GroupRows(const AggregationSpec& spec, const event::EventBatch& batch)
@@ -43,12 +47,6 @@ struct GroupRows {
   void encode(const AggregationSpec& spec, std::string& out) const;
   static Result<GroupRows> decode(const AggregationSpec& spec, std::string_view bytes);
 
-  std::size_t size = 0;
-  std::vector<event::ColumnPtr> keys;       // Without lists.
-  std::vector<event::ColumnPtr> arguments;  // Of each call; null where it has none.
-  event::ColumnPtr time;                    // Null if no call needs it.
-  event::ColumnPtr weights;                 // event::kRowEvents, or null.
-  std::uint64_t sequence = 0;
   std::vector<std::uint32_t> batch_rows;  // Empty: 0, 1, 2...
 };
 

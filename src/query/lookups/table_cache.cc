@@ -15,12 +15,6 @@ void TableCache::set_capacity(std::size_t bytes) {
   entries_.trim(capacity_bytes_);
 }
 
-std::shared_ptr<const void> TableCache::find_any(const std::string& key) {
-  const base::MutexLock lock(mutex_);
-  const auto* value = entries_.use(key);
-  return value == nullptr ? nullptr : *value;
-}
-
 void TableCache::add(const std::string& key, std::shared_ptr<const void> value, std::size_t bytes) {
   bytes += 2 * (key.size() + sizeof(Entries::Entry));
   const base::MutexLock lock(mutex_);

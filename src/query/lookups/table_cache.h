@@ -24,16 +24,16 @@ class TableCache {
   }
   // Null if there is none. The key determines the type.
   template <typename T>
-  std::shared_ptr<const T> find(const std::string& key) {
-    return std::static_pointer_cast<const T>(find_any(key));
+  std::shared_ptr<const T> find(const std::string& key) EXCLUDES(mutex_) {
+    const base::MutexLock lock(mutex_);
+    const auto* value = entries_.use(key);
+    return value == nullptr ? nullptr : std::static_pointer_cast<const T>(*value);
   }
   void add(const std::string& key, std::shared_ptr<const void> value, std::size_t bytes)
       EXCLUDES(mutex_);
 
  private:
   using Entries = base::Lru<std::string, std::shared_ptr<const void>>;
-
-  std::shared_ptr<const void> find_any(const std::string& key) EXCLUDES(mutex_);
 
   base::Mutex mutex_;
   std::size_t capacity_bytes_ GUARDED_BY(mutex_) = 0;

@@ -78,7 +78,7 @@ Result<> DeleteMatcher::keep_matches(const Unit& unit, query::Execution& executi
                 execution};
   const UnitScan& scan = lone.scan;
   const std::unique_ptr<UnitReader> reader = open_row_group_reader(unit, scan, lone.findings);
-  TRY(rule_out_rows(*reader, scan, mask));
+  rule_out_rows(*reader, scan, mask);
   if (mask.any()) TRY(reader->keep_within(time_, mask));
   return filter_rows(*reader, scan, mask);
 }

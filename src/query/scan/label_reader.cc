@@ -1,8 +1,6 @@
 // How a UnitReader answers the pseudo-fields of event/label_fields.h.
 #include <algorithm>
-#include <optional>
 #include <set>
-#include <utility>
 
 #include "data/event/label_fields.h"
 #include "data/event/line_fields.h"

@@ -10,12 +10,6 @@ namespace {
 using event::EventBatch;
 using query::ScanFilter;
 
-// Whether the filter drops a row with these fields.
-bool drops(const ScanFilter& filter, EventBatch row) {
-  const Result<EventBatch> kept = filter.keep->apply(std::move(row));
-  return kept && kept->rows() == 0;
-}
-
 // With the stored fields of the row group in place of the spelling requests.
 std::vector<std::string> with_spellings(const std::vector<std::string>& fields,
                                         const segment::Footer& footer,
@@ -60,7 +54,8 @@ bool excludes(const ScanFilter& filter, const segment::Footer& footer,
       std::ranges::count(fields, event::kIndex) > 0) {
     row.set(event::kIndex, event::Column::constant(event::Value::string(footer.index), 1));
   }
-  return drops(filter, std::move(row));
+  const Result<EventBatch> kept = filter.keep->apply(std::move(row));
+  return kept && kept->rows() == 0;
 }
 
 }  // namespace

@@ -126,9 +126,8 @@ class RowGroupReader final : public UnitReader {
     return batch;
   }
 
-  Result<> rule_out(const query::RowCondition& condition, query::RowMask& mask) override {
+  void rule_out(const query::RowCondition& condition, query::RowMask& mask) override {
     rule_out_by_bounds(unit_, condition, mask);
-    return {};
   }
 
   Result<> settle(const query::RowCondition& condition, query::RowMask& mask,

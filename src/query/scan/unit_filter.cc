@@ -48,7 +48,7 @@ class RowFilter {
       return kept;
     }
     if (condition.join == Join::kNone) {
-      TRY(reader_.rule_out(condition, mask));
+      reader_.rule_out(condition, mask);
       return test(condition, mask);
     }
     if (condition.join == Join::kAll) {
@@ -122,7 +122,7 @@ class RowFilter {
   Result<> keep_holding(const query::RowCondition& word, const std::string& field, RowMask& mask) {
     if (!mask.any()) return {};
     const query::RowCondition in_field = word_in_field(word, field);
-    TRY(reader_.rule_out(in_field, mask));
+    reader_.rule_out(in_field, mask);
     return mask.any() ? test_fields(in_field, mask) : Result<>();
   }
 
@@ -227,11 +227,10 @@ class RowFilter {
 
 }  // namespace
 
-Result<> rule_out_rows(UnitReader& reader, const UnitScan& scan, query::RowMask& mask) {
+void rule_out_rows(UnitReader& reader, const UnitScan& scan, query::RowMask& mask) {
   for (const query::ScanFilter& filter : scan.request.filters)
     if (filter.condition != nullptr && filter.condition->join == Join::kNone && mask.any())
-      TRY(reader.rule_out(*filter.condition, mask));
-  return {};
+      reader.rule_out(*filter.condition, mask);
 }
 
 Result<> filter_rows(UnitReader& reader, const UnitScan& scan, query::RowMask& mask) {

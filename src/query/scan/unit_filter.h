@@ -9,7 +9,7 @@
 namespace lynxdb::scan {
 
 // Takes rows out of `mask` that the indexes say cannot pass. Costs next to nothing.
-Result<> rule_out_rows(UnitReader& reader, const UnitScan& scan, query::RowMask& mask);
+void rule_out_rows(UnitReader& reader, const UnitScan& scan, query::RowMask& mask);
 
 // Takes all rows out of `mask` that do not pass, once the above is done.
 // Errors: the reader's, kCancelled, kTimeout, kOutOfBudget.

@@ -54,9 +54,7 @@ class UnitReader {
   virtual void drop_windows(const std::string& /*field*/) {}
 
   // For a condition without parts: takes out rows that the indexes say cannot meet it.
-  virtual Result<> rule_out(const query::RowCondition& /*condition*/, query::RowMask& /*mask*/) {
-    return {};
-  }
+  virtual void rule_out(const query::RowCondition& /*condition*/, query::RowMask& /*mask*/) {}
   // The same by what the encoded text says; rows that are sure to meet it move to `passing`.
   virtual Result<> settle(const query::RowCondition& /*condition*/, query::RowMask& /*mask*/,
                           query::RowMask& /*passing*/) {

@@ -22,7 +22,7 @@ constexpr std::size_t kFirstLookRowsEach = 16;
 Result<RowMask> candidate_rows(UnitReader& reader, const Unit& unit, const TimeRange& time,
                                const UnitScan& scan) {
   RowMask rows(reader.rows(), true);
-  TRY(rule_out_rows(reader, scan, rows));
+  rule_out_rows(reader, scan, rows);
   if (rows.any())
     TRY(reader.keep_within(time, rows));
   else

@@ -17,19 +17,16 @@ using event::Type;
 using event::Value;
 using event::ValueView;
 
-ColumnPtr Literal::evaluate(const EventBatch& batch) const {
-  return Column::constant(value_, batch.rows());
-}
-
-ExpressionPtr make_literal(Value value) { return std::make_shared<Literal>(std::move(value)); }
-
-std::optional<Value> constant_value(const Expression& expression) {
-  const auto* literal = dynamic_cast<const Literal*>(&expression);
-  if (literal == nullptr) return std::nullopt;
-  return literal->value();
-}
-
 namespace {
+
+// The same value in every row.
+struct Literal final : Expression {
+  explicit Literal(Value constant) : value(std::move(constant)) {}
+  ColumnPtr evaluate(const EventBatch& batch) const override {
+    return Column::constant(value, batch.rows());
+  }
+  const Value value;
+};
 
 class FunctionNode final : public Expression {
  public:
@@ -55,6 +52,13 @@ class FieldRead final : public Expression {
 };
 
 }  // namespace
+
+ExpressionPtr make_literal(Value value) { return std::make_shared<Literal>(std::move(value)); }
+
+std::optional<Value> constant_value(const Expression& expression) {
+  const auto* literal = dynamic_cast<const Literal*>(&expression);
+  return literal == nullptr ? std::nullopt : std::optional(literal->value);
+}
 
 ExpressionPtr make_node(std::vector<ExpressionPtr> operands, FunctionNode::Evaluate evaluate) {
   return std::make_shared<FunctionNode>(std::move(operands), std::move(evaluate));

@@ -13,17 +13,6 @@
 
 namespace lynxdb::query {
 
-// The same value in every row.
-class Literal final : public Expression {
- public:
-  explicit Literal(event::Value value) : value_(std::move(value)) {}
-  event::ColumnPtr evaluate(const event::EventBatch& batch) const override;
-  const event::Value& value() const { return value_; }
-
- private:
-  event::Value value_;
-};
-
 // Rows where all operands hold; the rows that are left after each one may be all that the
 // next one looks at.
 class Conjunction final : public Expression {

@@ -24,31 +24,13 @@ void put_fixed(std::uint64_t v, std::string& out) { base::put_fixed(v, out); }
 void put_float(double v, std::string& out) { put_fixed(std::bit_cast<std::uint64_t>(v), out); }
 
 void put_scalar(ValueView v, std::string& out) {
-  if (v.type() == Type::kFloat && v.fraction_digits() != 0) {
-    out.push_back(static_cast<char>(kWrittenFloat));
-    put_float(v.as_float(), out);
-    out.push_back(static_cast<char>(v.fraction_digits()));
-    return;
-  }
-  out.push_back(static_cast<char>(v.type()));
-  switch (v.type()) {
-    case Type::kNull:
-    case Type::kList:
-      break;
-    case Type::kBool:
-      out.push_back(v.as_bool() ? 1 : 0);
-      break;
-    case Type::kInt:
-    case Type::kTimestamp:
-      put_fixed(static_cast<std::uint64_t>(v.as_int()), out);
-      break;
-    case Type::kFloat:
-      put_float(v.as_float(), out);
-      break;
-    case Type::kString:
-      base::put_string(v.as_string(), out);
-      break;
-  }
+  const bool is_written = v.type() == Type::kFloat && v.fraction_digits() != 0;
+  out.push_back(is_written ? static_cast<char>(kWrittenFloat) : static_cast<char>(v.type()));
+  if (v.is_null() || v.type() == Type::kList) return;
+  if (v.type() == Type::kString) return base::put_string(v.as_string(), out);
+  if (v.type() == Type::kBool) return out.push_back(v.as_bool() ? 1 : 0);
+  put_fixed(static_cast<std::uint64_t>(v.as_int()), out);  // Of a float, its bits.
+  if (is_written) out.push_back(static_cast<char>(v.fraction_digits()));
 }
 
 Result<std::uint64_t> get_varint(std::string_view& bytes) {
