@@ -1,6 +1,8 @@
 #include "query/groups/keys/group_table.h"
 
 #include <algorithm>
+#include <array>
+#include <utility>
 
 #include "query/execution/interrupted.h"
 #include "query/groups/keys/byte_codec.h"
@@ -25,25 +27,11 @@ constexpr std::size_t kGroupsAhead = 8;
 
 // The type of all values of a column, or nullopt when they differ.
 std::optional<Type> only_type(const Column& column) {
-  switch (column.kind()) {
-    case Kind::kNull:
-      return Type::kNull;
-    case Kind::kBool:
-      return Type::kBool;
-    case Kind::kInt:
-      return Type::kInt;
-    case Kind::kFloat:
-      return Type::kFloat;
-    case Kind::kTimestamp:
-      return Type::kTimestamp;
-    case Kind::kString:
-    case Kind::kDictionary:
-      return Type::kString;
-    case Kind::kList:
-    case Kind::kMixed:
-      break;
-  }
-  return std::nullopt;
+  constexpr std::array kOfKinds = {Type::kNull,      Type::kBool,   Type::kInt,   Type::kFloat,
+                                   Type::kTimestamp, Type::kString, Type::kString};
+  static_assert(kOfKinds.size() == std::to_underlying(Kind::kList));
+  if (column.kind() >= Kind::kList) return std::nullopt;
+  return kOfKinds[std::to_underlying(column.kind())];
 }
 
 std::uint32_t bit_of(Type type) { return 1U << static_cast<unsigned>(type); }
