@@ -2,6 +2,7 @@
 // beside the line. Word searches read them, too (docs/decisions/025-attached-fields.md).
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <span>
 #include <string>
@@ -28,6 +29,9 @@ class AttachedFields {
   const std::vector<std::string>& names() const { return names_; }
   // Indexes into names().
   std::span<const std::uint32_t> of(std::size_t row) const { return lists_[list_of_row_[row]]; }
+  bool is_attached(std::string_view name, std::size_t row) const {
+    return std::ranges::any_of(of(row), [&](std::uint32_t i) { return names_[i] == name; });
+  }
   // The column of each of names(); null where `batch` has none.
   std::vector<ColumnPtr> columns_in(const EventBatch& batch) const;
 

@@ -6,6 +6,7 @@
 #include "data/event/parse/syslog_scan.h"
 #include "data/formats/readers.h"
 #include "platform/base/ascii.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::formats {
 namespace {
@@ -21,7 +22,7 @@ MaybeText inside_document(std::string_view text, event::Arena& arena) {
     const bool holds_line = name.raw == "log" || name.raw == "message" || name.raw == "MESSAGE";
     event::JsonString line;
     if (holds_line && in.peek() == '"')
-      return in.read_string(line) ? MaybeText(without_line_end(event::unescaped(line, arena)))
+      return in.read_string(line) ? MaybeText(base::without_line_end(event::unescaped(line, arena)))
                                   : std::nullopt;
     if (!in.skip_value()) break;
     in.skip_spaces();
@@ -52,12 +53,6 @@ MaybeText inside_syslog(std::string_view text, const event::TimestampDefaults& d
 }
 
 }  // namespace
-
-std::string_view without_line_end(std::string_view text) {
-  if (text.ends_with('\n')) text.remove_suffix(1);
-  if (text.ends_with('\r')) text.remove_suffix(1);
-  return text;
-}
 
 MaybeText text_inside(std::string_view text, Envelopes envelopes, Fields& fields) {
   if (text.starts_with('{'))

@@ -6,6 +6,7 @@
 
 #include "data/formats/layout.h"
 #include "data/formats/readers.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::formats {
 namespace {
@@ -95,7 +96,7 @@ Result<Parser> make_parser(std::string_view name, const Options& options) {
       return Error{ErrorCode::kInvalidArgument, fmt::format("{} has no option '{}'", name, option)};
   Parser parser = TRY(format->make(*format, options));
   return Parser([parser = std::move(parser), format](std::string_view text, Fields& fields) {
-    return parse_within(parser, format->envelopes, without_line_end(text), fields, 0);
+    return parse_within(parser, format->envelopes, base::without_line_end(text), fields, 0);
   });
 }
 

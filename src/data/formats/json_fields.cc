@@ -5,6 +5,7 @@
 #include "data/event/parse/json_containers.h"
 #include "data/event/parse/json_reader.h"
 #include "data/formats/readers.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::formats {
 namespace {
@@ -61,7 +62,7 @@ class JsonFields {
       return false;
     }
     if (first == '"' && name == rules_.line)
-      value = event::ValueView::string(without_line_end(value.as_string()));
+      value = event::ValueView::string(base::without_line_end(value.as_string()));
     fields_.add(name, value, true);
     return true;
   }

@@ -15,7 +15,6 @@ bool read_cri(std::string_view text, Fields& fields);
 // The line inside the outermost envelope, if there is one. It may be kept by the arena of `fields`.
 std::optional<std::string_view> text_inside(std::string_view text, Envelopes envelopes,
                                             Fields& fields);
-std::string_view without_line_end(std::string_view text);
 
 // json_fields.cc
 bool read_json(std::string_view text, Fields& fields);

@@ -138,15 +138,20 @@ JsonRecords Search::decide(bool is_whole) {
   return list_ && is_wrapper ? records_at(*list_, labels_before_list_) : JsonRecords();
 }
 
+// Enters the object at `reader`, and reads the name of its first member.
+bool starts_with_member(JsonReader& reader, std::string_view name) {
+  reader.take('{');
+  reader.skip_spaces();
+  JsonString first;
+  return reader.peek() == '"' && reader.read_name(first) && first.raw == name;
+}
+
 Form Search::promised_by(std::string_view name) const {
   if (name == "hits") return Form::kHits;
   JsonReader ahead = reader_;
-  ahead.take('{');
-  ahead.skip_spaces();
   JsonString first;
-  const bool is_answer = name == "data" && ahead.peek() == '"' && ahead.read_name(first) &&
-                         first.raw == "resultType" && ahead.peek() == '"' &&
-                         ahead.read_string(first) && first.raw == "streams";
+  const bool is_answer = name == "data" && starts_with_member(ahead, "resultType") &&
+                         ahead.peek() == '"' && ahead.read_string(first) && first.raw == "streams";
   return is_answer ? Form::kStreams : Form::kEvents;
 }
 
@@ -158,11 +163,7 @@ Form Search::form_of_list(std::string_view name, Form promised) const {
   JsonReader ahead = reader_;
   ahead.take('[');
   ahead.skip_spaces();
-  ahead.take('{');
-  ahead.skip_spaces();
-  JsonString first;
-  const bool is_pushed = ahead.peek() == '"' && ahead.read_name(first) && first.raw == "stream";
-  return is_pushed ? Form::kStreams : Form::kEvents;
+  return starts_with_member(ahead, "stream") ? Form::kStreams : Form::kEvents;
 }
 
 JsonRecords Search::look_in_object(Form promised) {
@@ -245,11 +246,7 @@ JsonRecords find_records(std::string_view text, bool is_no_more) {
 
 bool is_search_result(std::string_view text) {
   JsonReader reader(text);
-  reader.take('{');
-  reader.skip_spaces();
-  JsonString name;
-  return reader.peek() == '"' && reader.read_name(name) && name.raw == "preview" &&
-         (reader.peek() == 'f' || reader.peek() == 't');
+  return starts_with_member(reader, "preview") && (reader.peek() == 'f' || reader.peek() == 't');
 }
 
 std::vector<std::string_view> member_names(std::string_view object) {

@@ -76,7 +76,8 @@ class ShipperFields {
     rows.filter([&](std::size_t row) {
       // An event that was cut off may have lost the line's value.
       return has_value(lost, row) ||
-             (is_origin && (has_value(cut_off_, row) || is_attached(name, row)));
+             (is_origin &&
+              (has_value(cut_off_, row) || (attached_ && attached_->is_attached(name, row))));
     });
     return rows;
   }
@@ -85,13 +86,6 @@ class ShipperFields {
   static bool has_value(const event::ColumnPtr* column, std::size_t row) {
     return column != nullptr && !(*column)->is_null(row);
   }
-  bool is_attached(const std::string& name, std::size_t row) const {
-    if (!attached_) return false;
-    const std::vector<std::string>& names = attached_->names();
-    return std::ranges::any_of(attached_->of(row),
-                               [&](std::uint32_t number) { return names[number] == name; });
-  }
-
   const event::EventBatch& batch_;
   const event::ColumnPtr* const cut_off_;
   std::optional<event::AttachedFields> attached_;
@@ -105,8 +99,7 @@ void keep_spellings(const event::EventBatch& parsed, std::span<const std::uint32
       const event::ColumnPtr* const claimed = parsed.find(name);
       for (std::size_t i = 0; claimed != nullptr && i < rows.size(); ++i) {
         const auto is_present = [&](std::string_view other) {
-          const event::ColumnPtr* const column = batch.find(other);
-          return column != nullptr && !(*column)->is_null(rows[i]);
+          return !batch.cell(other, rows[i]).is_null();
         };
         if ((*claimed)->is_null(i) || is_present(name)) continue;
         if (const auto rival = std::ranges::find_if(spellings, is_present);

@@ -115,10 +115,7 @@ Result<> Program::add(const Spec& spec, const Environment& environment) {
 
 StepCounts Program::run_step(const CompiledStep& step, const RowMask& matched, Work& work) {
   RowMask rows = matched;
-  const auto keep_live = [&] {
-    for (std::size_t i = 0; i < rows.word_count(); ++i) rows.and_word(i, work.live.word(i));
-  };
-  keep_live();
+  for (std::size_t i = 0; i < rows.word_count(); ++i) rows.and_word(i, work.live.word(i));
   StepCounts counts{.events = rows.count()};
   step.when.filter(work.batch, rows);
   // After a failure, the fields that a condition reads may be missing. Such events are always

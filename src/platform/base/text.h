@@ -51,6 +51,17 @@ constexpr std::string_view take_line(std::string_view& text) {
   return line.ends_with('\r') ? line.substr(0, line.size() - 1) : line;
 }
 
+constexpr std::string_view without_line_end(std::string_view line) {
+  if (line.ends_with('\n')) line.remove_suffix(1);
+  if (line.ends_with('\r')) line.remove_suffix(1);
+  return line;
+}
+
+// Of dotted names: `a.b.c` lies below `a` and `a.b`.
+constexpr bool lies_below(std::string_view name, std::string_view parent) {
+  return name.size() > parent.size() && name[parent.size()] == '.' && name.starts_with(parent);
+}
+
 // Removes `prefix` if `text` starts with it.
 constexpr bool take_prefix(std::string_view& text, std::string_view prefix) {
   if (!text.starts_with(prefix)) return false;

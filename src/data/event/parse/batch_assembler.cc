@@ -9,6 +9,7 @@
 #include "data/event/parse/level_marks.h"
 #include "data/event/parse/shipper_names.h"
 #include "platform/base/check.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::event {
 namespace {
@@ -48,10 +49,6 @@ NameRole::Holder holder_of(std::string_view name) {
   if (name == "stream") return Holder::kStream;
   if (name == "MESSAGE") return Holder::kJournalMessage;
   return name == "__REALTIME_TIMESTAMP" ? Holder::kJournalTime : Holder::kNone;
-}
-
-bool is_below(std::string_view name, std::string_view parent) {
-  return name.size() > parent.size() && name.starts_with(parent) && name[parent.size()] == '.';
 }
 
 bool is_built_in(std::string_view name) { return std::ranges::contains(kBuiltInNames, name); }
@@ -127,7 +124,7 @@ void BatchAssembler::register_names() {
 
 bool BatchAssembler::wants_below(std::string_view name) const {
   if (options_.projection.all) return true;
-  const auto below = [&](std::string_view wanted) { return is_below(wanted, name); };
+  const auto below = [&](std::string_view wanted) { return base::lies_below(wanted, name); };
   return std::any_of(options_.projection.fields.begin(), options_.projection.fields.end(), below) ||
          (wants_host_ && std::any_of(kHostNames.begin(), kHostNames.end(), below)) ||
          (wants_host_ && may_hold_node(name)) ||

@@ -189,6 +189,10 @@ class BatchAssembler {
     if (value.is_null()) return;
     if (SlotState* state = touch(slot)) state->value = value;
   }
+  // For any slot. Access logs and syslog write `-` for a missing value.
+  void set_text(Slot slot, std::string_view text) {
+    if (!text.empty() && text != "-" && is_field(slot)) set(slot, ValueView::string(text));
+  }
   // Elements are scalars without nulls; an empty list is absent.
   void set_list(Slot slot, std::span<const ValueView> elements);
   static Value list_of(std::span<const ValueView> elements);

@@ -300,15 +300,10 @@ bool scan_padded_line(std::string_view text, const TimestampDefaults& defaults, 
   return scan_line(arena.copy(single), defaults, line);
 }
 
-void set_text(BatchAssembler& assembler, Slot slot, std::string_view text) {
-  if (text.empty() || text == "-" || !assembler.is_field(slot)) return;
-  assembler.set(slot, ValueView::string(text));
-}
-
 void set_quoted(BatchAssembler& assembler, Slot slot, const Quoted& quoted) {
   if (!assembler.is_field(slot)) return;
-  set_text(assembler, slot,
-           quoted.has_escapes ? unescape_quoted(quoted.text, assembler.arena()) : quoted.text);
+  assembler.set_text(
+      slot, quoted.has_escapes ? unescape_quoted(quoted.text, assembler.arena()) : quoted.text);
 }
 
 void set_int(BatchAssembler& assembler, Slot slot, std::string_view digits) {
@@ -343,19 +338,19 @@ std::optional<RowHead> add_clf(BatchAssembler& assembler, std::string_view text,
   if (!fits) return std::nullopt;
   if (!line.numeric_time.empty() && assembler.wants_time())
     (void)find_timestamp(line.numeric_time, defaults);
-  set_text(assembler, kSlotVirtualHost, line.virtual_host);
-  set_text(assembler, kSlotClientIp, line.client_ip);
-  set_text(assembler, kSlotIdent, line.ident);
-  set_text(assembler, kSlotUser, line.user);
+  assembler.set_text(kSlotVirtualHost, line.virtual_host);
+  assembler.set_text(kSlotClientIp, line.client_ip);
+  assembler.set_text(kSlotIdent, line.ident);
+  assembler.set_text(kSlotUser, line.user);
   set_request(assembler, line.request);
   set_int(assembler, kSlotStatus, line.status);
   set_int(assembler, kSlotBytes, line.bytes);
   set_quoted(assembler, kSlotReferer, line.referer);
   set_quoted(assembler, kSlotUserAgent, line.user_agent);
   if (!line.frontend.empty()) {
-    set_text(assembler, assembler.slot("frontend"), line.frontend);
-    set_text(assembler, assembler.slot("backend"), line.backend);
-    set_text(assembler, assembler.slot("server"), line.server);
+    assembler.set_text(assembler.slot("frontend"), line.frontend);
+    assembler.set_text(assembler.slot("backend"), line.backend);
+    assembler.set_text(assembler.slot("server"), line.server);
   }
 
   RowHead head;
@@ -385,7 +380,7 @@ void add_uvicorn_request(BatchAssembler& assembler, std::string_view line) {
     return;
   const std::string_view status = in.word();
   if (status.size() != 3 || !is_number_or_dash(status)) return;
-  set_text(assembler, kSlotClientIp, client.substr(0, port));
+  assembler.set_text(kSlotClientIp, client.substr(0, port));
   set_request(assembler, request);
   set_int(assembler, kSlotStatus, status);
 }

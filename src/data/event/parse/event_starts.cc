@@ -25,11 +25,7 @@ namespace {
 // More words than these before the first time: it is one of many things in a line.
 constexpr std::size_t kWordsMax = 2;
 
-std::string_view without_line_end(std::string_view line) {
-  if (line.ends_with('\n')) line.remove_suffix(1);
-  if (line.ends_with('\r')) line.remove_suffix(1);
-  return line;
-}
+using base::without_line_end;
 
 // The line that begins `text`, with its LF.
 std::string_view first_line(std::string_view text) {

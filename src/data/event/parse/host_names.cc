@@ -4,6 +4,7 @@
 #include <cstddef>
 
 #include "platform/base/ascii.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::event {
 namespace {
@@ -30,9 +31,7 @@ std::uint8_t node_rank_of(std::string_view name) {
 }
 
 bool may_hold_node(std::string_view name) {
-  const auto holds = [name](std::string_view full) {
-    return full.size() > name.size() && full[name.size()] == '.' && full.starts_with(name);
-  };
+  const auto holds = [name](std::string_view full) { return base::lies_below(full, name); };
   return holds(kResourceHostName) || std::ranges::any_of(kNodeNames, holds);
 }
 

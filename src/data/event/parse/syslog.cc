@@ -12,11 +12,6 @@ namespace lynxdb::event {
 
 namespace {
 
-void set_text(BatchAssembler& assembler, Slot slot, std::string_view text) {
-  if (text.empty() || text == "-" || !assembler.is_field(slot)) return;
-  assembler.set(slot, ValueView::string(text));
-}
-
 // `dnsmasq[5]:`
 bool has_pid(std::string_view tag) {
   const std::size_t open = tag.find('[');
@@ -192,13 +187,12 @@ void SyslogReader::set_header(const Header& header) {
   if (header.priority) {
     set_int(assembler_, kSlotFacility, *header.priority / 8);
     set_int(assembler_, kSlotSeverity, *header.priority % 8);
-    set_text(assembler_, kSlotLevel,
-             kSeverityNames[static_cast<std::size_t>(*header.priority % 8)]);
+    assembler_.set_text(kSlotLevel, kSeverityNames[static_cast<std::size_t>(*header.priority % 8)]);
   }
-  set_text(assembler_, kSlotAppName, header.app_name);
-  set_text(assembler_, kSlotProcid, header.procid);
-  set_text(assembler_, kSlotMsgid, header.msgid);
-  set_text(assembler_, kSlotMessage, header.message);
+  assembler_.set_text(kSlotAppName, header.app_name);
+  assembler_.set_text(kSlotProcid, header.procid);
+  assembler_.set_text(kSlotMsgid, header.msgid);
+  assembler_.set_text(kSlotMessage, header.message);
   if (!header.structured_data.empty() && assembler_.wants_fields()) {
     set_structured_data(header.structured_data);
   }

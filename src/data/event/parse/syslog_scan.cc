@@ -163,8 +163,7 @@ bool is_untagged_message(std::string_view host, std::string_view message) {
   // `fw-1`, `gw2`, `192.0.2.1` or `fw.example.com`, before pairs or JSON.
   const bool is_like_machine =
       (base::is_alpha(host.front()) && std::ranges::any_of(host, is_digit)) ||
-      (std::ranges::count(host, '.') >= 2 &&
-       std::ranges::none_of(host, [](char c) { return c >= 'A' && c <= 'Z'; }));
+      (std::ranges::count(host, '.') >= 2 && std::ranges::none_of(host, base::is_upper));
   const bool is_structured =
       is_like_machine && (message.starts_with('{') ||
                           message.substr(run_end(message, 0, kHostChars)).starts_with('='));

@@ -41,8 +41,6 @@ bool is_word_char(char c) {
   }();
   return kWordChars[static_cast<unsigned char>(c)];
 }
-bool is_upper(char c) { return static_cast<unsigned char>(c - 'A') < 26; }
-
 bool is_one_of(std::string_view word, const auto& levels) {
   return std::ranges::any_of(levels, [word](std::string_view level) {
     return !word.empty() && level.front() == word.front() && level == word;
@@ -66,7 +64,7 @@ bool may_be_level(std::string_view word) {
 
 // `word` is in upper case.
 bool is_known_level(std::string_view word) {
-  if (word.size() < 3 || !is_upper(word[1]) || !may_be_level(word)) return false;
+  if (word.size() < 3 || !base::is_upper(word[1]) || !may_be_level(word)) return false;
   return is_one_of(word, kLevels) || is_one_of(word, kShortLevels);
 }
 
@@ -130,7 +128,7 @@ std::string_view level_at(std::string_view text, std::size_t begin) {
   std::size_t end = begin;
   while (end < text.size() && is_word_char(text[end])) ++end;
   const std::string_view word = text.substr(begin, end - begin);
-  if (is_upper(word.front()) && is_known_level(word)) return word;
+  if (base::is_upper(word.front()) && is_known_level(word)) return word;
   if (word == kShortInfo && has_only_numbers(text.substr(0, begin))) return word;
   if (!is_bracketed(text, begin, end)) return {};
   std::array<char, kLevelBytesMax> buffer{};
@@ -217,7 +215,7 @@ bool is_level_letter(std::string_view before, std::string_view text) {
   const std::size_t next = behind.find_first_not_of(' ', word);
   return word > 0 &&
          std::all_of(behind.begin(), behind.begin() + static_cast<std::ptrdiff_t>(word),
-                     [](char c) { return is_upper(c) || c == '-'; }) &&
+                     [](char c) { return base::is_upper(c) || c == '-'; }) &&
          next != std::string_view::npos && behind[next] == '[';
 }
 
@@ -246,7 +244,7 @@ std::string_view level_at_front(std::string_view text) {
   if (word.empty() || (!before.empty() && is_word_char(before.back()))) return {};
   const std::string_view behind = text.substr(word.size());
   const bool is_whole = behind.empty() || !is_word_char(behind.front());
-  if (is_whole && is_upper(word.front()) && is_known_level(word)) return word;
+  if (is_whole && base::is_upper(word.front()) && is_known_level(word)) return word;
   if (word.size() == 1 && is_level_letter(before, text)) return word;
   if (text.starts_with("PHP ")) return level_of_php(text.substr(4));
   const bool has_colon = behind == ":" || behind.starts_with(": ");
@@ -319,9 +317,10 @@ bool is_level(std::string_view word) {
 std::string_view level_of_text(std::string_view text, const std::optional<FoundTimestamp>& time) {
   const std::string_view line = text.substr(0, text.find('\n'));
   // `E0304 10:00:00.000000` of klog, `[E 2026-01-15 10:00:00.000 ServerApp]` of Jupyter.
-  if (time && time->begin == 0 && line.size() > 1 && is_upper(line[0]) && base::is_digit(line[1]))
+  if (time && time->begin == 0 && line.size() > 1 && base::is_upper(line[0]) &&
+      base::is_digit(line[1]))
     return line.substr(0, 1);
-  if (time && time->begin == 3 && line[0] == '[' && is_upper(line[1]) && line[2] == ' ')
+  if (time && time->begin == 3 && line[0] == '[' && base::is_upper(line[1]) && line[2] == ' ')
     return line.substr(1, 1);
   const std::string_view message = line.substr(time ? std::min(time->end, line.size()) : 0);
   std::string_view level = level_at_front(message);

@@ -4,6 +4,7 @@
 #include <array>
 
 #include "platform/base/ascii.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::event {
 namespace {
@@ -158,10 +159,6 @@ constexpr TimeName find_spelling(std::string_view spelling) {
   return known != kSortedSpellings.end() && known->name == spelling ? known->time : TimeName();
 }
 
-bool lies_below(std::string_view name, std::string_view parent) {
-  return name.size() > parent.size() && name.starts_with(parent) && name[parent.size()] == '.';
-}
-
 }  // namespace
 
 bool is_less_known(TimeName name) {
@@ -208,10 +205,10 @@ bool may_hold_time(std::string_view name, std::span<const std::string> chosen) {
   const std::string_view spelling = normalized(name, buffer);
   const std::string_view untyped = without_type(spelling);
   return std::any_of(chosen.begin(), chosen.end(),
-                     [&](const std::string& own) { return lies_below(own, name); }) ||
+                     [&](const std::string& own) { return base::lies_below(own, name); }) ||
          (!spelling.empty() &&
           std::ranges::any_of(spellings_that_begin(untyped), [&](const RankedSpelling& s) {
-            return s.name == untyped || lies_below(s.name, spelling);
+            return s.name == untyped || base::lies_below(s.name, spelling);
           }));
 }
 

@@ -6,6 +6,7 @@
 #include "data/event/time/rare_formats.h"
 #include "data/event/time/repeated_hour.h"
 #include "data/event/time/timestamp_parts.h"
+#include "platform/base/ascii.h"
 #include "platform/base/text.h"
 
 namespace lynxdb::event {
@@ -15,8 +16,6 @@ namespace {
 constexpr std::int64_t kCrossingMax = 5 * kNsPerSecond;
 // Of no meaning but that there is one.
 constexpr std::int64_t kSomeDay = 1'700'000'000 * kNsPerSecond;
-
-bool is_upper(char c) { return c >= 'A' && c <= 'Z'; }
 
 std::size_t behind_colours(std::string_view line, std::size_t at) {
   while (line.substr(at).starts_with("\x1b[")) {
@@ -33,7 +32,7 @@ std::size_t behind_level(std::string_view line, std::size_t at) {
   constexpr std::string_view kEnds = " ]:\t";
   std::size_t end = line.substr(at).starts_with('[') ? at + 1 : at;
   const std::size_t word = end;
-  while (end < line.size() && is_upper(line[end])) ++end;
+  while (end < line.size() && base::is_upper(line[end])) ++end;
   if (end == word || end - word > kLevelBytesMax) return at;
   const std::size_t next = line.find_first_not_of(kEnds, end);
   return next == end || next == std::string_view::npos ? at : next;

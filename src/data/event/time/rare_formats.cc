@@ -216,10 +216,8 @@ const char* scan_year_first(const char* p, const TimestampText& text, DateForms 
   if (p == nullptr || p == end || *p != separator) return nullptr;
   p = scan_day(separator == ' ' ? skip_blanks(p, end) : p + 1, end, parts.civil.day);
   if (p == nullptr) return nullptr;
-  if (const char* clock = skip_to_clock(p, end)) {
-    p = scan_time_of_day(clock, text, parts);
-    return p == nullptr ? nullptr : finish(p, text, parts, ns);
-  }
+  if (const char* clock = skip_to_clock(p, end))
+    return finish(scan_time_of_day(clock, text, parts), text, parts, ns);
   return forms == DateForms::kAlsoAlone ? finish(p, text, parts, ns) : nullptr;
 }
 
@@ -239,7 +237,7 @@ const char* scan_compact(const char* p, const TimestampText& text, DateForms for
       after = scan_compact_clock(clock, end, parts.civil);
       after = scan_time_end(after, text, parts);
     }
-    return after == nullptr ? nullptr : finish(after, text, parts, ns);
+    return finish(after, text, parts, ns);
   }
   const bool has_letter = *p == 'T' || *p == 't' || *p == '_';
   if (!has_letter && number_of_digits(p, end, 6) < 0) return nullptr;
@@ -258,8 +256,7 @@ const char* scan_short_compact(const char* p, const TimestampText& text, std::in
   const char* clock = skip_blanks(p + 6, text.end);
   const char* after_hour = scan_day(clock, text.end, parts.civil.hour);
   if (after_hour == nullptr || text.end - after_hour < 6 || after_hour[3] != ':') return nullptr;
-  const char* after = scan_time_of_day(clock, text, parts);
-  return after == nullptr ? nullptr : finish(after, text, parts, ns);
+  return finish(scan_time_of_day(clock, text, parts), text, parts, ns);
 }
 
 const char* scan_month_and_day(const char* p, const TimestampText& text, std::int64_t& ns) {
@@ -322,16 +319,11 @@ const char* scan_named_day(const char* p, const TimestampText& text, std::int64_
   if (p != nullptr && !has_day_first) p = scan_day(p, end, parts.civil.day);
   if (p != nullptr && !has_day_first) p = skip_separator(p);
   if (p == nullptr) return nullptr;
-  const char* after_year = scan_year(p, end, parts.civil.year);
-  if (after_year == nullptr) {
-    const std::int32_t year = number_of_digits(p, end, 2);
-    if (year < 0) return nullptr;
-    parts.civil.year = year_of_two_digits(year);
-    after_year = p + 2;
-  }
+  const char* after_year = scan_any_year(p, end, parts.civil.year);
+  if (after_year == nullptr) return nullptr;
   if (rest_of(after_year, end).starts_with(" @ "))
     after_year = scan_time_of_day(after_year + 3, text, parts);
-  return after_year == nullptr ? nullptr : finish(after_year, text, parts, ns);
+  return finish(after_year, text, parts, ns);
 }
 
 const char* scan_tai(const char* p, const TimestampText& text, std::int64_t& ns) {

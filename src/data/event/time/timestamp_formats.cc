@@ -17,10 +17,8 @@ const char* scan_iso(const char* p, const TimestampText& text, DateForms forms, 
     if (const char* after = scan_clock(p + 1, end, ':', parts.civil))
       return finish(scan_time_end(after, text, parts), text, parts, ns);
   }
-  if (const char* clock = skip_to_clock(p, end)) {
-    const char* after = scan_time_of_day(clock, text, parts);
-    return after == nullptr ? nullptr : finish(after, text, parts, ns);
-  }
+  if (const char* clock = skip_to_clock(p, end))
+    return finish(scan_time_of_day(clock, text, parts), text, parts, ns);
   if (const char* after = scan_time_pair(p, text, parts)) return finish(after, text, parts, ns);
   return forms == DateForms::kAlsoAlone ? finish(p, text, parts, ns) : nullptr;
 }
@@ -63,10 +61,7 @@ const char* scan_month_first(const char* p, const TimestampText& text, Hours hou
       after_year = year_at + 2;
     }
     const char* clock = after_year == nullptr ? nullptr : skip_to_clock(after_year, end);
-    if (clock != nullptr) {
-      const char* after = scan_time_of_day(clock, text, parts);
-      return after == nullptr ? nullptr : finish(after, text, parts, ns);
-    }
+    if (clock != nullptr) return finish(scan_time_of_day(clock, text, parts), text, parts, ns);
   }
 
   const char* clock = skip_blanks(*p == ',' ? p + 1 : p, end);
@@ -110,16 +105,11 @@ const char* scan_day_first(const char* p, const TimestampText& text, std::int64_
                  : finish_without_year(after, text, parts, ns);
     }
   }
-  const char* after_year = scan_year(p, end, parts.civil.year);
-  if (after_year == nullptr) {
-    const std::int32_t year = end - p >= 2 ? two_digits(p) : -1;
-    if (year < 0) return nullptr;
-    parts.civil.year = year_of_two_digits(year);
-    after_year = p + 2;
-  }
+  const char* after_year = scan_any_year(p, end, parts.civil.year);
+  if (after_year == nullptr) return nullptr;
   const char* clock = skip_to_clock(after_year, end);
   const char* after = clock == nullptr ? nullptr : scan_time_of_day(clock, text, parts);
-  return after == nullptr ? nullptr : finish(after, text, parts, ns);
+  return finish(after, text, parts, ns);
 }
 
 const char* scan_weekday_first(const char* p, const TimestampText& text, std::int64_t& ns) {

@@ -87,6 +87,13 @@ const char* scan_year(const char* p, const char* end, std::int32_t& year) {
   return year >= 1969 && year <= 2263 ? p + 4 : nullptr;
 }
 
+const char* scan_any_year(const char* p, const char* end, std::int32_t& year) {
+  if (const char* after = scan_year(p, end, year)) return after;
+  if (end - p < 2 || two_digits(p) < 0) return nullptr;
+  year = year_of_two_digits(two_digits(p));
+  return p + 2;
+}
+
 const char* scan_day(const char* p, const char* end, std::int32_t& day) {
   if (p == end || !is_digit(*p)) return nullptr;
   day = *p - '0';
@@ -190,7 +197,7 @@ const char* scan_time_of_day(const char* p, const TimestampText& text, Timestamp
 
 const char* finish(const char* p, const TimestampText& text, const TimestampParts& parts,
                    std::int64_t& ns) {
-  if (!ends_word(p, text.end)) return nullptr;
+  if (p == nullptr || !ends_word(p, text.end)) return nullptr;
   std::int64_t repeat_s = 0;
   const std::optional<std::int64_t> value = ns_of(parts.civil, parts.zone, &repeat_s);
   if (!value) return nullptr;

@@ -31,6 +31,8 @@ inline const char* skip_blanks(const char* p, const char* end) {
 
 // 1969..2263 in four digits.
 const char* scan_year(const char* p, const char* end, std::int32_t& year);
+// The same, or else two digits.
+const char* scan_any_year(const char* p, const char* end, std::int32_t& year);
 // One digit, or two.
 const char* scan_day(const char* p, const char* end, std::int32_t& day);
 // hh:mm:ss with the separator given, then a fraction.
@@ -49,7 +51,7 @@ const char* scan_time_of_day(const char* p, const TimestampText& text, Timestamp
 // What may follow the seconds: AM or PM, and a zone.
 const char* scan_time_end(const char* p, const TimestampText& text, TimestampParts& parts);
 
-// The end of a format: null when the text runs on, or the date is impossible.
+// The end of a format: null when `p` is, the text runs on, or the date is impossible.
 const char* finish(const char* p, const TimestampText& text, const TimestampParts& parts,
                    std::int64_t& ns);
 // The year that puts the time at most one day after the receipt, and least before it. Reaches back

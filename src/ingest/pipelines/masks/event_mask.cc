@@ -268,9 +268,7 @@ bool EventMask::is_attached(std::size_t field, std::uint32_t row) {
   const event::ColumnPtr* const names = batch_.find(event::kAttachedNames);
   if (names == nullptr) return false;
   if (!attached_) attached_.emplace(**names);
-  return std::ranges::any_of(attached_->of(row), [&](std::uint32_t name) {
-    return attached_->names()[name] == batch_.fields()[field].name;
-  });
+  return attached_->is_attached(batch_.fields()[field].name, row);
 }
 
 void EventMask::write_to(event::EventBatch& batch) {
