@@ -186,6 +186,7 @@ def test_doctor_calls_a_port_open_only_if_the_store_has_no_keys(server):
     (node,) = server.nodes
     url = f"http://localhost:{node.http_port}"
     assert not warns(url, LYNXDB_TOKEN=Path(server.settings["auth.root_key_file"]).read_text().strip())
+    assert not warns(url)
     node.stop()
     assert warns(url)
     assert not warns(url, LYNXDB_AUTH_ENABLED_FOR_NEW_STORE="true")

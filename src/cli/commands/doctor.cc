@@ -195,6 +195,7 @@ void check_cluster(client::HttpClient& client, std::vector<Check>& checks,
 
 Check check_keys(client::HttpClient& client, doctor::ServerAnswers& answers) {
   const auto answer = client.send({.path = "/api/v1/status", .total_max = std::chrono::seconds(5)});
+  if (answer && answer->status == 401) answers.enforces_keys = true;
   if (answer && (answer->status == 401 || answer->status == 403))
     return {"keys", Verdict::kWarning,
             "the server needs a key for further checks: " +

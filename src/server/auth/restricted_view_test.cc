@@ -41,7 +41,7 @@ TEST_F(BoundKey, IsRefusedAnIndexThatItNames) {
 TEST_F(BoundKey, LearnsNothingOfOthersFromHintsAndCounters) {
   const std::string answer =
       call(key_, "POST", "/api/v1/query", R"({"q":"FROM * | stats count by their"})").body;
-  EXPECT_THAT(answer, ::testing::HasSubstr("\"scanned\":2,"));
+  EXPECT_THAT(answer, ::testing::HasSubstr("\"scanned\":0,"));
   EXPECT_THAT(answer, ::testing::Not(::testing::HasSubstr("theirs")));
   EXPECT_EQ(call(key_, "GET", "/api/v1/indexes", "", "Accept: application/x-ndjson\r\n").body,
             "{\"name\":\"web\",\"retention\":\"7d\"}\n{\"name\":\"web-2\",\"retention\":\"7d\"}\n");

@@ -88,7 +88,7 @@ void write_prometheus_alerts(event::JsonWriter& out, const ListedState& rule) {
 }
 
 void write_rule_health(event::JsonWriter& out, const ListedState& rule, std::string error) {
-  if (rule["state"].text() == "paused") error = "paused: its author's key was revoked";
+  if (rule["state"].text() == "paused") error = "paused: its author has lost access";
   const std::string tick = rule["last_evaluation"].text();
   const std::string_view without_error = tick.empty() ? "unknown" : "ok";
   out.member("health", error.empty() ? without_error : "err").member("lastError", error);

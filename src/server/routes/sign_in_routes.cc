@@ -119,8 +119,11 @@ Response finish_sign_in(Api& api, const SignInSetup& setup, const Request& reque
   const Result<signin::Identity> person = setup.provider->finish(*arrival);
   if (!person) return refuse_sign_in(api, request, "", sign_in_failure(person.error()));
   if (api.catch_up) api.catch_up();  // The session keeps only the groups that roles list now.
+  // Groups that the provider withheld were not left, and must not pause the person's rules.
   const Result<> followed =
-      catalog::follow_groups(api.gate.authority(), person->name, person->groups);
+      person->omits_groups
+          ? Result<>()
+          : catalog::follow_groups(api.gate.authority(), person->name, person->groups);
   if (!followed)
     return refuse_sign_in(api, request, person->name, sign_in_failure(followed.error()));
   const Result<metadata::ApiKey> rights =

@@ -262,7 +262,7 @@ void write_alert_metrics(const EvaluatorStatus& status, metrics::MetricsText& ou
             status.is_active ? 1 : 0);
   out.gauge("alert_rules", "Alert rules.", totals.rules);
   out.gauge("alert_rules_failing", "Rules whose last evaluation failed.", totals.failing_rules);
-  out.gauge("alert_rules_paused", "Rules whose author's key was revoked.", totals.paused_rules);
+  out.gauge("alert_rules_paused", "Rules whose author has lost access.", totals.paused_rules);
   out.family("alerts", "gauge", "Alerts, by state.");
   out.sample(totals.pending, {{"state", "pending"}}).sample(totals.firing, {{"state", "firing"}});
   out.gauge("alert_outbox_messages", "Messages that await delivery.", totals.queued);
