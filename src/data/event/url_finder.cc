@@ -4,6 +4,7 @@
 #include <array>
 
 #include "platform/base/ascii.h"
+#include "platform/base/byte_set.h"
 
 namespace lynxdb::event {
 namespace {
@@ -16,15 +17,9 @@ constexpr std::size_t kTargetBytesMax = 2048;
 bool is_among(char c, std::string_view chars) { return chars.find(c) != std::string_view::npos; }
 
 bool is_url_name_char(char c) {
-  static constexpr std::array<bool, 256> kNameChars = [] {
-    std::array<bool, 256> table{};
-    for (std::size_t i = 0; i < table.size(); ++i)
-      table[i] = i >= 0x80 || base::is_alphanumeric(static_cast<char>(i));
-    for (const char mark : std::string_view("._-%~+@$"))
-      table[static_cast<unsigned char>(mark)] = true;
-    return table;
-  }();
-  return kNameChars[static_cast<unsigned char>(c)];
+  static constexpr base::ByteSet kNameChars = base::byte_set(
+      "._-%~+@$", [](char byte) { return (byte & 0x80) != 0 || base::is_alphanumeric(byte); });
+  return base::is_in(kNameChars, c);
 }
 
 // `?key=`, `?flag&`, `?ids[]=`

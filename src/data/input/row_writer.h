@@ -9,6 +9,7 @@
 #include "data/event/parse/record_fields.h"
 #include "data/input/table_record.h"
 #include "data/input/time_columns.h"
+#include "platform/base/json.h"
 #include "platform/base/text_search.h"
 
 namespace lynxdb::input {
@@ -62,6 +63,6 @@ class RowWriter {
   std::size_t rows_searched_ = 0;  // For it.
 };
 
-using event::is_json_number;
+using base::is_json_number;
 
 }  // namespace lynxdb::input

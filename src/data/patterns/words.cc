@@ -1,24 +1,21 @@
 #include "data/patterns/words.h"
 
 #include "data/patterns/characters.h"
+#include "platform/base/byte_set.h"
 
 namespace lynxdb::patterns {
 namespace {
 
-bool divides_list(char c) { return c == ',' || c == ';' || c == '|'; }
+constexpr bool divides_list(char c) { return c == ',' || c == ';' || c == '|'; }
 
 }  // namespace
 
 Words words_of(std::string_view text) {
-  static constexpr auto kEndsWord = [] {
-    std::array<bool, 256> table{};
-    table[' '] = table[','] = table[';'] = table['|'] = true;
-    return table;
-  }();
+  static constexpr base::ByteSet kEndsWord = base::byte_set(" ", divides_list);
   Words words;
   words.reserve(static_cast<std::size_t>(std::ranges::count(text, ' ')) + 1);
   for (std::size_t begin = 0, end = 0; begin < text.size(); begin = end) {
-    while (end < text.size() && !kEndsWord[static_cast<unsigned char>(text[end])]) ++end;
+    while (end < text.size() && !base::is_in(kEndsWord, text[end])) ++end;
     while (end < text.size() && divides_list(text[end])) ++end;
     if (is_at(text, end, ' ')) ++end;
     words.push_back(text.substr(begin, end - begin));

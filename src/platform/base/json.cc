@@ -8,27 +8,12 @@
 #include <algorithm>
 #include <charconv>
 
+#include "platform/base/ascii.h"
 #include "platform/base/numbers.h"
 #include "platform/base/text.h"
 
 namespace lynxdb::base {
 namespace {
-
-// simdjson checks a number only by converting it, which fails for a large one.
-bool is_json_number(std::string_view token) {
-  const auto take = [&](std::string_view characters, std::size_t count_max) {
-    const std::size_t count =
-        std::min({token.find_first_not_of(characters), token.size(), count_max});
-    token.remove_prefix(count);
-    return count > 0;
-  };
-  const auto take_digits = [&] { return take("0123456789", token.size()); };
-  take("-", 1);
-  if ((!take("0", 1) && !take_digits()) || (take(".", 1) && !take_digits())) return false;
-  if (!take("eE", 1)) return token.empty();
-  take("+-", 1);
-  return take_digits() && token.empty();
-}
 
 // The upper six bits of the code unit, if a \u escape begins at `at`.
 unsigned surrogate_kind(std::string_view json, std::size_t at) {
@@ -119,6 +104,7 @@ class Json::Builder {
     } else if (token == "true" || token == "false") {
       node.kind = Kind::kBool;
     } else if (is_json_number(token)) {
+      // simdjson checks a number only by converting it, which fails for a large one.
       node.kind = Kind::kNumber;
     } else if (token != "null") {
       return invalid_json(simdjson::TAPE_ERROR);
@@ -217,6 +203,29 @@ std::string Json::compact(std::string_view otherwise) const {
   LYNXDB_CHECK(error == simdjson::SUCCESS);
   json.resize(size);
   return json;
+}
+
+bool is_json_number(std::string_view text) {
+  std::size_t at = 0;
+  const auto digits = [&] {
+    const std::size_t begin = at;
+    while (at < text.size() && is_digit(text[at])) ++at;
+    return at - begin;
+  };
+  if (text.starts_with('-')) ++at;
+  const bool has_zero = at < text.size() && text[at] == '0';
+  const std::size_t whole = digits();
+  if (whole == 0 || (has_zero && whole > 1)) return false;
+  if (at < text.size() && text[at] == '.') {
+    ++at;
+    if (digits() == 0) return false;
+  }
+  if (at < text.size() && (text[at] == 'e' || text[at] == 'E')) {
+    ++at;
+    if (at < text.size() && (text[at] == '+' || text[at] == '-')) ++at;
+    if (digits() == 0) return false;
+  }
+  return at == text.size();
 }
 
 }  // namespace lynxdb::base

@@ -78,4 +78,7 @@ class Json {
   std::shared_ptr<const Node> node_;
 };
 
+// Whether JSON would read it as the number that it is written as: not 007, .5 or 1.
+bool is_json_number(std::string_view text);
+
 }  // namespace lynxdb::base

@@ -4,6 +4,7 @@
 
 #include "data/event/value.h"
 #include "platform/base/ascii.h"
+#include "platform/base/json.h"
 
 namespace lynxdb::event {
 
@@ -34,29 +35,6 @@ void RecordFields::give(std::string& out) {
   places_.clear();
 }
 
-bool is_json_number(std::string_view text) {
-  std::size_t at = 0;
-  const auto digits = [&] {
-    const std::size_t begin = at;
-    while (at < text.size() && base::is_digit(text[at])) ++at;
-    return at - begin;
-  };
-  if (text.starts_with('-')) ++at;
-  const bool has_zero = at < text.size() && text[at] == '0';
-  const std::size_t whole = digits();
-  if (whole == 0 || (has_zero && whole > 1)) return false;
-  if (at < text.size() && text[at] == '.') {
-    ++at;
-    if (digits() == 0) return false;
-  }
-  if (at < text.size() && (text[at] == 'e' || text[at] == 'E')) {
-    ++at;
-    if (at < text.size() && (text[at] == '+' || text[at] == '-')) ++at;
-    if (digits() == 0) return false;
-  }
-  return at == text.size();
-}
-
 void append_bare(std::string_view text, std::string& out) {
   out += text;
   if (text.ends_with(".0")) out += ' ';
@@ -67,7 +45,7 @@ void append_plain_value(std::string_view text, std::string& out) {
   // "1234e56" is a commit; numbers have a point or a sign as well.
   const bool is_name = text.find_first_of("eE") != std::string_view::npos &&
                        text.find_first_of(".+-") == std::string_view::npos;
-  const bool is_number = !is_name && is_json_number(text) &&
+  const bool is_number = !is_name && base::is_json_number(text) &&
                          std::ranges::count_if(text, base::is_digit) <= kNumberDigitsMax;
   if (is_word || is_number)
     append_bare(text, out);

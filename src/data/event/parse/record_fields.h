@@ -40,7 +40,4 @@ void append_bare(std::string_view text, std::string& out);
 // A number, true or false where it looks so, else a string.
 void append_plain_value(std::string_view text, std::string& out);
 
-// Whether JSON would read it as the number that it is written as: not 007, .5 or 1.
-bool is_json_number(std::string_view text);
-
 }  // namespace lynxdb::event

@@ -6,6 +6,7 @@
 #include "data/event/parse/key_value.h"
 #include "data/event/parse/text.h"
 #include "platform/base/ascii.h"
+#include "platform/base/byte_set.h"
 #include "platform/base/text.h"
 
 namespace lynxdb::event {
@@ -100,25 +101,12 @@ bool is_time_of_daemon(std::string_view time) {
   return zone == kIsoSeconds || (zone == kIsoSeconds + 7 && time[kIsoSeconds] == '.');
 }
 
-constexpr std::array<bool, 256> letters_digits_and(std::string_view marks) {
-  std::array<bool, 256> table{};
-  for (int c = 0; c < 128; ++c)
-    table[static_cast<std::size_t>(c)] = base::is_alphanumeric(static_cast<char>(c));
-  for (const char c : marks) table[static_cast<unsigned char>(c)] = true;
-  return table;
-}
-constexpr std::array<bool, 256> kHostChars = letters_digits_and("-._:");
-constexpr std::array<bool, 256> kProgramChars = letters_digits_and("-._/()@+");
+constexpr base::ByteSet kHostChars = base::byte_set("-._:", base::is_alphanumeric);
+constexpr base::ByteSet kProgramChars = base::byte_set("-._/()@+", base::is_alphanumeric);
 
 bool is_host_name(std::string_view word) {
   return !word.ends_with(':') && !is_level(word) &&
          word.find_first_not_of("0123456789") != std::string_view::npos;
-}
-
-// Where a run of `chars` ends that begins at `at`.
-std::size_t run_end(std::string_view text, std::size_t at, const std::array<bool, 256>& chars) {
-  while (at < text.size() && chars[static_cast<unsigned char>(text[at])]) ++at;
-  return at;
 }
 
 }  // namespace
@@ -128,11 +116,11 @@ bool is_iso_syslog(std::string_view line) {
     return false;
   const std::size_t time_end = line.find(' ', kIsoSeconds);
   if (time_end == kIsoSeconds || time_end > kIsoBytesMax) return false;  // npos, too.
-  const std::size_t host_end = run_end(line, time_end + 1, kHostChars);
+  const std::size_t host_end = base::run_end(line, time_end + 1, kHostChars);
   if (host_end >= line.size() || line[host_end] != ' ') return false;
   std::size_t tag = host_end;
   while (tag < line.size() && line[tag] == ' ') ++tag;
-  const std::size_t tag_end = run_end(line, tag, kProgramChars);
+  const std::size_t tag_end = base::run_end(line, tag, kProgramChars);
   if (tag_end >= line.size() || tag_end == tag) return false;
   const char after = line[tag_end];
   const bool repeats = after == ' ' && is_repeat_notice(line.substr(tag));
@@ -158,7 +146,7 @@ bool is_untagged_message(std::string_view host, std::string_view message) {
       "CEF:",    "LEEF:",        "date=",       "logver=", "srcip=", "src=", "devname=",
       "device=", "device_name=", "id=firewall", "1,20",    "%",      ": %"};
   if (host.empty() || !base::is_alphanumeric(host.front()) ||
-      run_end(host, 0, kHostChars) != host.size())
+      base::run_end(host, 0, kHostChars) != host.size())
     return false;
   // `fw-1`, `gw2`, `192.0.2.1` or `fw.example.com`, before pairs or JSON.
   const bool is_like_machine =
@@ -166,7 +154,7 @@ bool is_untagged_message(std::string_view host, std::string_view message) {
       (std::ranges::count(host, '.') >= 2 && std::ranges::none_of(host, base::is_upper));
   const bool is_structured =
       is_like_machine && (message.starts_with('{') ||
-                          message.substr(run_end(message, 0, kHostChars)).starts_with('='));
+                          message.substr(base::run_end(message, 0, kHostChars)).starts_with('='));
   const auto begins = [message](std::string_view format) {
     return message.starts_with(format.front()) && message.starts_with(format);
   };

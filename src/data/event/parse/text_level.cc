@@ -12,6 +12,7 @@
 #include "data/event/url_finder.h"
 #include "platform/base/ascii.h"
 #include "platform/base/byte_block.h"
+#include "platform/base/byte_set.h"
 
 namespace lynxdb::event {
 namespace {
@@ -32,15 +33,9 @@ constexpr std::array<std::string_view, 11> kFourLetterLevels = {
     "TRAC", "TRCE", "DEBU", "DBUG", "NOTI", "ERRO", "EROR", "FATA", "PANI", "ALRT", "EMGC"};
 constexpr std::string_view kMysqlSystem = "System";
 
-bool is_word_char(char c) {
-  static constexpr std::array<bool, 256> kWordChars = [] {
-    std::array<bool, 256> table{};
-    for (std::size_t i = 0; i < table.size(); ++i)
-      table[i] = base::is_alphanumeric(static_cast<char>(i)) || i == '_';
-    return table;
-  }();
-  return kWordChars[static_cast<unsigned char>(c)];
-}
+constexpr base::ByteSet kWordChars = base::byte_set("_", base::is_alphanumeric);
+
+bool is_word_char(char c) { return base::is_in(kWordChars, c); }
 bool is_one_of(std::string_view word, const auto& levels) {
   return std::ranges::any_of(levels, [word](std::string_view level) {
     return !word.empty() && level.front() == word.front() && level == word;

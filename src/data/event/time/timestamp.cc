@@ -13,6 +13,7 @@
 #include "data/event/time/timestamp_formats.h"
 #include "data/event/time/zone_scan.h"
 #include "data/event/url_finder.h"
+#include "platform/base/byte_set.h"
 #include "platform/base/text.h"
 
 namespace lynxdb::event {
@@ -21,17 +22,9 @@ namespace {
 constexpr std::size_t kSearchBytes = 256;
 constexpr int kEpochWords = 3;  // Plain numbers are timestamps only as one of the first words.
 
-constexpr std::array<bool, 256> make_delimiters() {
-  std::array<bool, 256> table{};
-  for (const char c : {' ', '\t', '\v', '\f', '\r', '\n', '[', '(', '<', '>', '"', '\'', '|', ',',
-                       ';', '=', '*'}) {
-    table[static_cast<unsigned char>(c)] = true;
-  }
-  return table;
-}
-constexpr std::array<bool, 256> kDelimiters = make_delimiters();
+constexpr base::ByteSet kDelimiters = base::byte_set("[(<>\"'|,;=*", base::is_space);
 
-bool is_delimiter(char c) { return kDelimiters[static_cast<unsigned char>(c)]; }
+bool is_delimiter(char c) { return base::is_in(kDelimiters, c); }
 bool may_precede_time(char c) { return is_delimiter(c) || c == ':'; }
 bool opens_word(char c) { return c == '[' || c == '(' || c == '<' || c == '"' || c == '\''; }
 

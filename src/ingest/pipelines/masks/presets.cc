@@ -7,28 +7,12 @@
 
 #include "ingest/pipelines/masks/escapes.h"
 #include "platform/base/ascii.h"
+#include "platform/base/byte_set.h"
 
 namespace lynxdb::pipelines {
 namespace {
 
-using ByteSet = std::array<bool, 256>;
-
-constexpr ByteSet byte_set(std::string_view more, bool has_letters) {
-  ByteSet set{};
-  for (std::size_t i = 0; i < set.size(); ++i) {
-    const auto c = static_cast<char>(i);
-    set[i] = base::is_digit(c) || (has_letters && base::is_alpha(c)) ||
-             more.find(c) != std::string_view::npos;
-  }
-  return set;
-}
-
-bool is_in(const ByteSet& set, char c) { return set[static_cast<unsigned char>(c)]; }
-
-std::size_t run_end(std::string_view text, std::size_t at, const ByteSet& set) {
-  while (at < text.size() && is_in(set, text[at])) ++at;
-  return at;
-}
+using base::ByteSet, base::byte_set, base::is_in, base::run_end;
 
 // Bytes of one set, read only as far as needed: finding the end of a long run anew for each match
 // in it would be quadratic.
@@ -63,9 +47,9 @@ std::optional<Match> find_in_runs(std::string_view text, std::size_t from, const
   return std::nullopt;
 }
 
-constexpr ByteSet kDigits = byte_set("", false);
-constexpr ByteSet kCardBytes = byte_set(" -+", false);  // Forms encode a space as `+`.
-constexpr ByteSet kHexDigits = byte_set("abcdefABCDEF", false);
+constexpr ByteSet kDigits = byte_set("", base::is_digit);
+constexpr ByteSet kCardBytes = byte_set(" -+", base::is_digit);  // Forms encode a space as `+`.
+constexpr ByteSet kHexDigits = byte_set("abcdefABCDEF", base::is_digit);
 constexpr std::size_t kCardDigitsMin = 13;
 constexpr std::size_t kCardDigitsMax = 19;
 
@@ -140,8 +124,8 @@ class CardFinder final : public Finder {
   }
 };
 
-constexpr ByteSet kTokenBytes = byte_set("_-.", true);
-constexpr ByteSet kTokenWordBytes = byte_set("_-", true);
+constexpr ByteSet kTokenBytes = byte_set("_-.", base::is_alphanumeric);
+constexpr ByteSet kTokenWordBytes = byte_set("_-", base::is_alphanumeric);
 
 struct TokenForm {
   std::string_view prefix;
