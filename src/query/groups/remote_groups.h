@@ -1,11 +1,11 @@
 // Groups that are made elsewhere, where the rows are.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <memory>
-
-#include <cstdint>
 #include <span>
+
 #include "platform/base/result.h"
 #include "query/execution/operator.h"
 #include "query/groups/aggregation.h"

@@ -1,7 +1,8 @@
 #include "query/scan/store_parts.h"
-#include "query/scan/unit_scan.h"
 
 #include <algorithm>
+
+#include "query/scan/unit_scan.h"
 
 namespace lynxdb::scan {
 namespace {
@@ -91,7 +92,8 @@ void count_unvisited_segments(const storage::ReadView& view,
   const metadata::Segments& all = view.state().segments;
   std::size_t in_other_indexes = 0;
   for (const auto& [name, index] : all.indexes())
-    if (!std::ranges::binary_search(indexes, name)) in_other_indexes += index.by_end.size();
+    if (!indexes.empty() && !std::ranges::binary_search(indexes, name))
+      in_other_indexes += index.by_end.size();
   counters.segments_total += all.size() - visited;
   count_skipped(counters.segments_skipped, event::Skip::kIndex, in_other_indexes);
   count_skipped(counters.segments_skipped, event::Skip::kTime,

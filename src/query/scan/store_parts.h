@@ -26,7 +26,7 @@ std::vector<metadata::SegmentPtr> candidate_segments(const storage::ReadView& vi
 std::vector<metadata::SegmentPtr> wanted_segments(const storage::ReadView& view,
                                                   const std::vector<std::string>& indexes,
                                                   const query::ScanRequest& request);
-// Counts as skipped all but the `visited` segments, which lie in `indexes` (sorted, not empty).
+// Counts as skipped all but the `visited` segments, which lie in `indexes` (sorted; empty: all).
 void count_unvisited_segments(const storage::ReadView& view,
                               const std::vector<std::string>& indexes, std::size_t visited,
                               event::ScanCounters& counters);
