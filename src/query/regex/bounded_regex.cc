@@ -21,6 +21,8 @@ namespace {
 
 // RE2 refuses a pattern that needs more, and drops its lazily built automaton beyond it.
 constexpr std::int64_t kEngineBytesMax = std::int64_t{16} << 20U;
+// RE2 counts about 22 KB for a class of all letters.
+constexpr std::int64_t kUnicodeWordClassBytes = std::int64_t{32} << 10U;
 constexpr std::size_t kGroupsMax = 999;
 constexpr std::size_t kPositionsMax = 1'000'000;
 constexpr std::size_t kOptionalsMax = 16'000;
@@ -67,7 +69,8 @@ class AutomatonOnly {
 
 std::unique_ptr<const re2::RE2> make_engine(std::string_view pattern, RegexOptions wanted) {
   re2::RE2::Options options(re2::RE2::Quiet);
-  options.set_max_mem(kEngineBytesMax);
+  options.set_max_mem(kEngineBytesMax + kUnicodeWordClassBytes *
+                                            static_cast<std::int64_t>(wanted.unicode_word_classes));
   options.set_dot_nl(wanted.dot_matches_newline);
   return std::make_unique<const re2::RE2>(re2::StringPiece(pattern.data(), pattern.size()),
                                           options);
@@ -109,7 +112,7 @@ BoundedRegex::BoundedRegex(std::string_view pattern, RegexOptions options, Patte
 BoundedRegex::~BoundedRegex() = default;
 
 Result<BoundedRegexPtr> BoundedRegex::compile(std::string_view pattern, RegexOptions options) {
-  if (pattern.size() > kPatternBytesMax)
+  if (pattern.size() > kPatternBytesMax && options.unicode_word_classes == 0)
     return Error{ErrorCode::kInvalidArgument, "longer than 128 KiB", "shorten it"};
   const PatternSize size = measure_pattern(pattern);
   if (size.positions > kPositionsMax || size.optionals > kOptionalsMax) return pattern_too_large();

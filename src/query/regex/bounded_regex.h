@@ -31,9 +31,12 @@ using BoundedRegexPtr = std::unique_ptr<const BoundedRegex>;
 struct RegexOptions {
   bool matches_whole_text = false;
   bool dot_matches_newline = false;
+  // For a pattern that is an accepted one with `\w` spelled as Unicode classes: the word_classes of
+  // the original. The limits on length and memory then leave room for them.
+  std::size_t unicode_word_classes = 0;
 };
 
-// Immutable and thread-safe. Takes at most 16 MB.
+// Immutable and thread-safe. Takes at most 16 MB, and 32 KB for each Unicode word class.
 class BoundedRegex {
  public:
   static constexpr std::size_t kPatternBytesMax = std::size_t{128} << 10U;

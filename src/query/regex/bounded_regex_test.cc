@@ -40,6 +40,7 @@ TEST(PatternSize, CountsRepetitionsAsIfWrittenOut) {
   EXPECT_EQ(measure_pattern("(a{10}b){2,5}").positions, 60U);
   EXPECT_EQ(measure_pattern("(a{0,10}b?){2,5}").optionals, 58U);
   EXPECT_EQ(measure_pattern(R"((ab)(?i)\Q\E{10,})").positions, 30U);
+  EXPECT_EQ(measure_pattern(R"((\w[.\w]\W+){2,5}\\w[\\w]\Q\w\E)").word_classes, 15U);
 }
 
 TEST(BoundedRegex, RefusesPatternsBeyondItsLimits) {

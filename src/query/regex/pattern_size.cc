@@ -34,6 +34,15 @@ void add_copies(PatternSize part, std::size_t copies, PatternSize& sum) {
   constexpr std::size_t kSaturated = std::size_t{1} << 40U;
   sum.positions = std::min(sum.positions + part.positions * copies, kSaturated);
   sum.optionals = std::min(sum.optionals + part.optionals * copies, kSaturated);
+  sum.word_classes = std::min(sum.word_classes + part.word_classes * copies, kSaturated);
+}
+
+PatternSize measure_atom(std::string_view atom) {
+  if (atom.starts_with("\\Q")) return {.positions = atom.size()};
+  PatternSize size{.positions = 1};
+  for (std::size_t at = atom.find('\\'); at < atom.size() - 1; at = atom.find('\\', at + 2))
+    if (atom[at + 1] == 'w' || atom[at + 1] == 'W') ++size.word_classes;
+  return size;
 }
 
 // The length of a leading `(?i)` or `\Q\E`, or 0. A repetition after one applies to what precedes.
@@ -81,7 +90,7 @@ PatternSize measure_pattern(std::string_view pattern) {
     } else if (pattern[0] == '(') {
       open_groups.push_back({.positions = 1});
     } else {
-      last = {.positions = pattern.starts_with("\\Q") ? length : 1};
+      last = measure_atom(pattern.substr(0, length));
       if (pattern[0] == ')' && open_groups.size() > 1) {
         last = open_groups.back();
         open_groups.pop_back();

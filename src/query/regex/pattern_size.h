@@ -12,6 +12,7 @@ struct PatternSize {
   std::size_t positions = 0;
   // Parts that may be left out. Compiling takes quadratic time in a run of them.
   std::size_t optionals = 0;
+  std::size_t word_classes = 0;  // Each `\w` and `\W`, also in brackets.
 };
 
 PatternSize measure_pattern(std::string_view pattern);

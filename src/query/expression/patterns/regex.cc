@@ -7,6 +7,7 @@
 
 #include "platform/base/ascii.h"
 #include "platform/base/utf8.h"
+#include "query/execution/interrupted.h"
 #include "query/expression/functions/unicode_case.h"
 #include "query/expression/patterns/match_loop.h"
 #include "query/expression/patterns/regex_literal.h"
@@ -18,6 +19,8 @@ namespace {
 
 // Shorter texts are in most lines: looking for them first would only cost.
 constexpr std::size_t kLiteralBytesMin = 3;
+// With all letters, so many take 80 MB and a few seconds to compile.
+constexpr std::size_t kWordClassesMax = 2000;
 
 // What RE2's own message would not tell a user: constructs of other engines.
 std::string_view foreign_construct(std::string_view group) {
@@ -109,11 +112,10 @@ bool is_plain_text(std::string_view pattern) {
 // All letters make a large engine, a millisecond's work for each \w: so it is made for the first
 // text that needs it.
 struct Regex::WordEngine {
-  explicit WordEngine(std::string re2_pattern) : pattern(std::move(re2_pattern)) {}
-
   std::string pattern;
+  RegexOptions options;
   std::once_flag made;
-  BoundedRegexPtr engine;
+  Result<BoundedRegexPtr> engine = BoundedRegexPtr();
 };
 
 Regex::Regex(std::string_view pattern) : pattern_(pattern) {}
@@ -130,8 +132,16 @@ Result<RegexPtr> Regex::compile(std::string_view pattern, bool ascii_words) {
   regex->engine_ = *std::move(engine);
   if (!ascii_words) {
     std::string with_words = TRY(to_re2_syntax(pattern, Words::kAllLetters));
-    if (with_words != translated)
-      regex->word_engine_ = std::make_unique<WordEngine>(std::move(with_words));
+    if (with_words != translated) {
+      const std::size_t classes = measure_pattern(translated).word_classes;
+      if (classes > kWordClassesMax)
+        return Error{ErrorCode::kInvalidArgument,
+                     "invalid regex: more than 2,000 \\w or \\W, counting repetitions",
+                     "use \\w+, or [0-9A-Za-z_] for ASCII only"};
+      regex->word_engine_ = std::make_unique<WordEngine>();
+      regex->word_engine_->pattern = std::move(with_words);
+      regex->word_engine_->options.unicode_word_classes = classes;
+    }
   }
 
   regex->is_literal_ = is_plain_text(pattern);
@@ -152,11 +162,12 @@ const BoundedRegex& Regex::engine_for(std::string_view text, TextNotes& notes) c
   if (!notes.is_ascii) notes.is_ascii = is_ascii(text);
   if (*notes.is_ascii) return *engine_;
   WordEngine& words = *word_engine_;
-  std::call_once(words.made, [&] {
-    if (auto engine = BoundedRegex::compile(words.pattern)) words.engine = *std::move(engine);
-  });
-  // Many repetitions of many letters can be too large.
-  return words.engine != nullptr ? *words.engine : *engine_;
+  std::call_once(words.made,
+                 [&] { words.engine = BoundedRegex::compile(words.pattern, words.options); });
+  if (words.engine) return **words.engine;
+  // The limits leave room for every accepted pattern, unless another RE2 needs far more.
+  fail_query(words.engine.error());
+  return *engine_;
 }
 
 bool Regex::matches(std::string_view text) const {

@@ -102,7 +102,14 @@ TEST(Regex, OnlyTheEscapeStandsForAWord) {
 TEST(Regex, WhatRe2CannotSayStaysAscii) {
   EXPECT_EQ(first("[^\\W]+", "José"), "Jos");
   EXPECT_EQ(first("\\b\\w+\\b", "José"), "Jos");
-  EXPECT_EQ(first("^\\w{1,1000}$", "éé"), "-");  // Too large with all letters.
+}
+
+TEST(Regex, LargePatternsKnowAllLettersOrAreRefused) {
+  EXPECT_EQ(first("^\\w{900}|^J\\w+", "José"), "José");
+  EXPECT_EQ(first("^\\w+|" + std::string(131'065, 'a'), "José"), "José");
+  EXPECT_TRUE(Regex::compile("\\w{1000}[\\w.]{1000}").has_value());
+  EXPECT_THAT(error_of("\\w{1000}[\\w.]{1000}\\W"), HasSubstr("more than 2,000"));
+  EXPECT_TRUE(Regex::compile("\\w{1000}[\\w.]{1000}\\W", true).has_value());
 }
 
 TEST(Regex, WordsMayBeThoseOfAscii) {
