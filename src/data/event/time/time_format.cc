@@ -30,19 +30,21 @@ std::int32_t hour_of_12(std::int32_t hour) { return hour % 12 == 0 ? 12 : hour %
 
 // Empty for other codes than these shorthands.
 std::string_view format_of_shorthand(char code) {
-  constexpr std::pair<char, std::string_view> kShorthands[] = {{'F', "%Y-%m-%d"},
-                                                               {'T', "%H:%M:%S"},
-                                                               {'D', "%m/%d/%y"},
-                                                               {'R', "%H:%M"},
-                                                               {'x', "%m/%d/%Y"},
-                                                               {'X', "%H:%M:%S"},
-                                                               {'h', "%b"},
-                                                               {'r', "%I:%M:%S %p"},
-                                                               {'Q', "%L"},
-                                                               {'n', "\n"},
-                                                               {'t', "\t"},
-                                                               {'c', "%a %b %e %H:%M:%S %Y"},
-                                                               {'+', "%a %b %e %H:%M:%S %Z %Y"}};
+  static constexpr std::pair<char, std::string_view> kShorthands[] = {
+      {'F', "%Y-%m-%d"},
+      {'T', "%H:%M:%S"},
+      {'D', "%m/%d/%y"},
+      {'R', "%H:%M"},
+      {'x', "%m/%d/%Y"},
+      {'X', "%H:%M:%S"},
+      {'h', "%b"},
+      {'r', "%I:%M:%S %p"},
+      {'Q', "%L"},
+      {'n', "\n"},
+      {'t', "\t"},
+      {'c', "%a %b %e %H:%M:%S %Y"},
+      {'+', "%a %b %e %H:%M:%S %Z %Y"},
+  };
   for (const auto& [shorthand, format] : kShorthands)
     if (shorthand == code) return format;
   return {};
