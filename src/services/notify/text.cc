@@ -11,9 +11,9 @@ namespace lynxdb::notify {
 
 std::string clipped(std::string_view text, std::size_t bytes_max) {
   constexpr std::string_view kEllipsis = "…";
-  std::string valid;
+  std::string repaired;
   // Repairing never shortens text, so the extra byte is enough to notice an overflow.
-  output::append_valid_utf8(text.substr(0, bytes_max + 1), valid);
+  std::string valid(output::as_valid_utf8(text.substr(0, bytes_max + 1), repaired));
   if (valid.size() <= bytes_max) return valid;
   std::size_t end = bytes_max - kEllipsis.size();
   while (end > 0 && base::is_continuation(valid[end])) --end;
