@@ -26,6 +26,8 @@ class Control {
   virtual std::optional<Refusal> admit(IngestBatch& batch, const Origin& origin) = 0;
   // For listeners that apply a key's quota by pausing its connections.
   virtual bool must_pause(std::string_view key) = 0;
+  // Whether process() may now wait for the cluster or the object store.
+  virtual bool may_wait() const = 0;
 
   // From the arrival of a request until its events are durable. Filled by the Ingester.
   metrics::LatencyHistogram acknowledgements;

@@ -100,7 +100,7 @@ std::optional<Refusal> Ingester::submit(std::string_view client, std::function<v
       linger_.try_hold(arrival, task))
     return std::nullopt;
   const bool is_small = arrival.sender != 0 && arrival.bytes <= kSmallRequestBytes;
-  if (is_small && sink_.has_ample_room() && try_run_here(task)) return std::nullopt;
+  if (is_small && try_run_here(task)) return std::nullopt;
   auto tracked = [task = std::move(task), ticket = base::PendingWrites::of_process().begin()] {
     task();
   };
@@ -115,6 +115,7 @@ std::optional<Refusal> Ingester::submit(std::string_view client, std::function<v
 bool Ingester::try_run_here(Linger::Task& task) {
   constexpr std::chrono::milliseconds kSlow{20};
   constexpr int kPauseFactor = 100;
+  if (!sink_.has_ample_room() || (control_ != nullptr && control_->may_wait())) return false;
   const base::Clock::Monotonic begin = clock_.monotonic();
   {
     const base::MutexLock lock(mutex_);

@@ -178,18 +178,56 @@ Failure body_too_large(std::size_t bytes_max) {
                     .message = "the body is larger than " + std::to_string(bytes_max) + " bytes"}};
 }
 
-// Also gives the request's pipeline to the items that name none.
-Result<> check_pipelines(const Api& api, const Request& request, Items& items) {
+// Gives the request's pipeline to the items that name none. Returns whether any has one then.
+bool assign_pipelines(const Request& request, Items& items) {
   const std::string_view of_request = request.query.get("pipeline");
   bool names_any = false;
   for (BulkItem& item : items) {
     if (item.pipeline.empty() && !of_request.empty()) item.pipeline = of_request;
     names_any = names_any || (!item.pipeline.empty() && item.pipeline != "_none");
   }
-  if (!names_any) return {};
-  TRY(check_es_pipelines(api, items));
+  return names_any;
+}
+
+void store_items(Ingester& ingester, const std::shared_ptr<EsRequest>& pending,
+                 const ingest::Body& body) {
+  const Request& request = pending->exchange->request();
+  std::vector<ingest::Document> documents = ingest::documents_of(pending->items);
+  // Fluent Bit never hears of a 409, so its other documents under a known id are stored.
+  if (is_from(request, kFluentBit))
+    for (ingest::Document& document : documents) document.known_id = ingest::KnownId::kIndex;
+  const std::size_t unstorable = pending->items.size() - documents.size();
+  ingester.counters().failed_events += unstorable;
+  if (unstorable > 0 && request.delivery != nullptr)
+    request.delivery->on_events_refused(ingest::Reason::kInvalid, unstorable,
+                                        ingest::first_unstorable(pending->items), "");
+  ingest::Origin origin = origin_of(request);
+  separate_if_recoded(body, origin);
+  origin.shipped_line = event::ShippedLine::kLogOrMessage;
+  pending->has_batch_id = !origin.batch_id.empty();
+  ingest::DocumentsDone done = [pending](const ingest::DocumentsOutcome& outcome) {
+    pending->respond(outcome);
+  };
+  ingest::observe(origin.observer, done);
+  ingest::store_documents(ingester,
+                          {.documents = documents,
+                           .content = body.view(),
+                           .origin = std::move(origin),
+                           .may_fail_in_part = true,
+                           .repeats_after_refusals = is_from(request, kFluentBit)},
+                          std::move(done));
+}
+
+void check_and_store_items(const Api& api, const std::shared_ptr<EsRequest>& pending,
+                           const ingest::Body& body) {
+  const Request& request = pending->exchange->request();
+  if (const Result<> checked = check_es_pipelines(api, pending->items); !checked) {
+    const Failure failure = failure_of(request, api.ingest.refusal(checked.error()));
+    return pending->fail(failure,
+                         ingest::refused_results(pending->items, es_failure(failure.error)));
+  }
   if (request.delivery != nullptr) request.delivery->warn_of_ignored_pipeline();
-  return {};
+  store_items(api.ingest, pending, body);
 }
 
 void store(const Api& api, const EsRoute& route, const ExchangePtr& exchange) {
@@ -215,35 +253,10 @@ void store(const Api& api, const EsRoute& route, const ExchangePtr& exchange) {
   if (!items.has_value())
     return exchange->respond(es_error_response(request, api_error(items.error())));
   const auto pending = std::make_shared<EsRequest>(route, exchange, std::move(*items));
-  if (const Result<> checked = check_pipelines(api, request, pending->items); !checked) {
-    const Failure failure = failure_of(request, ingester.refusal(checked.error()));
-    return pending->fail(failure,
-                         ingest::refused_results(pending->items, es_failure(failure.error)));
-  }
-  std::vector<ingest::Document> documents = ingest::documents_of(pending->items);
-  // Fluent Bit never hears of a 409, so its other documents under a known id are stored.
-  if (is_from(request, kFluentBit))
-    for (ingest::Document& document : documents) document.known_id = ingest::KnownId::kIndex;
-  const std::size_t unstorable = pending->items.size() - documents.size();
-  ingester.counters().failed_events += unstorable;
-  if (unstorable > 0 && request.delivery != nullptr)
-    request.delivery->on_events_refused(ingest::Reason::kInvalid, unstorable,
-                                        ingest::first_unstorable(pending->items), "");
-  ingest::Origin origin = origin_of(request);
-  separate_if_recoded(body, origin);
-  origin.shipped_line = event::ShippedLine::kLogOrMessage;
-  pending->has_batch_id = !origin.batch_id.empty();
-  ingest::DocumentsDone done = [pending](const ingest::DocumentsOutcome& outcome) {
-    pending->respond(outcome);
-  };
-  ingest::observe(origin.observer, done);
-  ingest::store_documents(ingester,
-                          {.documents = documents,
-                           .content = body.view(),
-                           .origin = std::move(origin),
-                           .may_fail_in_part = true,
-                           .repeats_after_refusals = is_from(request, kFluentBit)},
-                          std::move(done));
+  if (!assign_pipelines(request, pending->items)) return store_items(ingester, pending, body);
+  if (!api.catch_up) return check_and_store_items(api, pending, body);
+  // In a cluster the check may wait for the metadata leader, and this may be an HTTP thread.
+  ingester.run_soon([&api, pending, body] { check_and_store_items(api, pending, body); });
 }
 
 void ingest_items(const Api& api, const EsRoute& route, const ExchangePtr& exchange) {

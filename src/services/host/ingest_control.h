@@ -28,6 +28,7 @@ class IngestControl final : public ingest::Control {
     return usage_.admit(batch, origin.key);
   }
   bool must_pause(std::string_view key) override { return usage_.must_pause(key); }
+  bool may_wait() const override { return pipelines_.may_wait(); }
 
  private:
   rollout::PipelineService& pipelines_;

@@ -31,6 +31,7 @@ class UsageServiceTest : public queries::testing::ServiceTest {
       return service.admit(batch, origin.key);
     }
     bool must_pause(std::string_view key) override { return service.must_pause(key); }
+    bool may_wait() const override { return false; }
 
     UsageService service;
     ingest::Ingester ingester;

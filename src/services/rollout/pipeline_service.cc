@@ -63,6 +63,14 @@ bool PipelineService::is_up_to_date() {
   return has_caught_up_;
 }
 
+// Pipelines that have not been loaded yet may read tables, and a table may change at any time.
+bool PipelineService::may_wait() const {
+  if (parts_.catch_up && parts_.clock.monotonic() >= trusted_until_.load()) return true;
+  const std::uint64_t stored =
+      parts_.metadata.state()->records.revision(catalog::kPipelineKind.name);
+  return stored != 0 && stored != revision_without_tables_;
+}
+
 void PipelineService::reload(const config::ServerConfig& config) {
   {
     const base::MutexLock lock(settings_);
@@ -122,6 +130,7 @@ void PipelineService::load(const metadata::Records& records, bool keeps_tables) 
     loaded.problems = (*loaded.program)->problems();
   if (loaded.problems != loaded_.problems)
     for (const std::string& problem : loaded.problems) parts_.log(base::Severity::kError, problem);
+  revision_without_tables_ = loaded.lookups->is_used ? 0 : loaded.revision;
   loaded_ = std::move(loaded);
   if (!loaded_.program) return;
   const base::MutexLock lock(shared_->mutex);

@@ -60,6 +60,7 @@ class PipelineService {
   bool has_loaded() const { return !parts_.catch_up || has_caught_up_; }
   // See ingest::Control.
   std::optional<ingest::Refusal> process(ingest::IngestBatch& batch, const ingest::Origin& origin);
+  bool may_wait() const;
   // Applies all masks to a diagnostic message. The function may outlive the service.
   std::function<std::string(std::string_view)> message_masker() const;
   // With no lookup tables loaded yet.
@@ -104,6 +105,7 @@ class PipelineService {
   base::Mutex loading_;
   Loaded loaded_ GUARDED_BY(loading_);
   std::atomic<bool> has_had_pipelines_{false};
+  std::atomic<std::uint64_t> revision_without_tables_{0};  // Of `loaded_`; 0 if it reads any.
   base::Mutex catching_up_;
   std::atomic<bool> has_caught_up_{false};
   std::atomic<base::Clock::Monotonic> trusted_until_{};

@@ -33,6 +33,7 @@ class PipelineServiceTest : public queries::testing::ServiceTest {
       return std::nullopt;
     }
     bool must_pause(std::string_view /*key*/) override { return false; }
+    bool may_wait() const override { return service.may_wait(); }
 
     bool has_quorum = true;
     int catch_ups = 0;
@@ -78,6 +79,17 @@ TEST_F(PipelineServiceTest, CatchesUpBeforeTheNextEventOnlyAfterAStall) {
   clock_.advance(std::chrono::seconds(2));
   EXPECT_FALSE(send(a_));
   EXPECT_EQ(a_.catch_ups, 2);
+}
+
+TEST_F(PipelineServiceTest, MayWaitAfterAStallOrAChange) {
+  a_.service.follow_metadata();
+  EXPECT_FALSE(a_.service.may_wait());
+  define_mask();
+  EXPECT_TRUE(a_.service.may_wait());
+  EXPECT_FALSE(send(a_));
+  EXPECT_FALSE(a_.service.may_wait());
+  clock_.advance(std::chrono::seconds(2));
+  EXPECT_TRUE(a_.service.may_wait());
 }
 
 TEST_F(PipelineServiceTest, APipelineThatItCannotReadStopsIngestAndIsLoggedOnce) {
