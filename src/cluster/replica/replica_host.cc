@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <ranges>
 #include <utility>
 
 #include "cluster/boot_time.h"
@@ -33,20 +34,12 @@ constexpr std::size_t kInlineAnswerBytes = std::size_t{128} << 10U;
 constexpr std::size_t kExchangeBytes = std::size_t{4} << 20U;
 
 Error no_leader(metadata::PartitionId partition, Admission admission) {
-  std::string why;
-  switch (admission) {
-    case Admission::kNoLease:
-      why = "this node has not heard from the cluster lately";
-      break;
-    case Admission::kTooFewCopies:
-      why = "fewer nodes than cluster.min_isr have its events";
-      break;
-    case Admission::kCatchingUp:
-      why = "its new leader is catching up";
-      break;
-    default:
-      why = "another node leads it, or none";
-  }
+  LYNXDB_CHECK(admission != Admission::kYes);
+  std::string_view why = "another node leads it, or none";
+  if (admission == Admission::kNoLease) why = "this node has not heard from the cluster lately";
+  if (admission == Admission::kTooFewCopies)
+    why = "fewer nodes than cluster.min_isr have its events";
+  if (admission == Admission::kCatchingUp) why = "its new leader is catching up";
   return Error{ErrorCode::kUnavailable,
                fmt::format("partition {} cannot be used here now: {}", partition.value(), why),
                "retry with the same batch id"};
@@ -291,9 +284,7 @@ std::int64_t ReplicaHost::lease_end_ms() const {
 
 void ReplicaHost::carry_out(storage::Work& work) {
   replication::Ready ready = core_.take_ready();
-  const auto add = [&](storage::Work more) {
-    for (auto& done : more) work.push_back(std::move(done));
-  };
+  const auto add = [&](storage::Work more) { work.append_range(more | std::views::as_rvalue); };
   for (const auto& ended : ready.ended)
     add(log_->end_leadership(ended.partition, ended.leader_epoch));
   if (!ready.log.empty()) {

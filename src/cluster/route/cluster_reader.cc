@@ -195,17 +195,13 @@ void ClusterReader::ask_all(Round& round, Deadline deadline) {
   std::vector<base::Future<bool>> answers;
   for (auto& [leader, asked] : round.leaders) {
     pool_.submit([this, &round, answered = answers.emplace_back(), at = leader, deadline] {
-      ask(round, at, deadline);
+      Round::Asked& one = round.leaders.at(at);
+      one.answer = one.is_own ? local_.hold_tail(round.version, one.questions, deadline)
+                              : calls_.hold_tail(at, round.version, one.questions, deadline);
       answered.set_value(true);
     });
   }
   for (const base::Future<bool>& answered : answers) answered.get();
-}
-
-void ClusterReader::ask(Round& round, NodeId leader, Deadline deadline) {
-  Round::Asked& asked = round.leaders.at(leader);
-  asked.answer = asked.is_own ? local_.hold_tail(round.version, asked.questions, deadline)
-                              : calls_.hold_tail(leader, round.version, asked.questions, deadline);
 }
 
 std::vector<LeaderTail> ClusterReader::give(Round& round) {

@@ -70,7 +70,6 @@ class ClusterReader {
   struct Round;
 
   void ask_all(Round& round, Deadline deadline);
-  void ask(Round& round, metadata::NodeId leader, Deadline deadline);
   void release(Round& round);
   std::vector<LeaderTail> give(Round& round);
   void renew(metadata::NodeId node, const HoldKeeper::Holds& holds);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "cluster/route/local_appends.h"
+#include "platform/base/check.h"
 #include "platform/base/random_id.h"
 #include "platform/base/runtime.h"
 
@@ -79,6 +80,7 @@ std::optional<Forwarder::Pending> Forwarder::take(metadata::NodeId leader, std::
   Link& link = links_.at(leader);
   auto found = link.pending.extract(id);
   if (found.empty()) return std::nullopt;
+  LYNXDB_CHECK(link.pending_bytes >= found.mapped().bytes);
   link.pending_bytes -= found.mapped().bytes;
   return std::move(found.mapped());
 }

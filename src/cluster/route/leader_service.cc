@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "consensus/metadata/deletes.h"
+#include "platform/base/check.h"
 #include "platform/base/mutex.h"
 #include "platform/base/pending_writes.h"
 #include "storage/store/memtable.h"
@@ -24,6 +25,7 @@ class Outcomes {
   void set(std::size_t i, Result<storage::Appended> outcome) EXCLUDES(mutex_) {
     const base::MutexLock lock(mutex_);
     outcomes_[i] = std::move(outcome);
+    LYNXDB_CHECK(left_ > 0);
     if (--left_ == 0) changed_.notify_all();
   }
 
@@ -45,12 +47,6 @@ std::vector<std::string> indexes_of(const std::vector<storage::TailBatchPtr>& ba
   std::set<std::string> names;
   for (const storage::TailBatchPtr& batch : batches) storage::add_indexes(*batch, names);
   return {names.begin(), names.end()};
-}
-
-TailHold newer(metadata::Version version) {
-  TailHold nothing;
-  nothing.newer_version = version;
-  return nothing;
 }
 
 }  // namespace
@@ -84,7 +80,9 @@ void LeaderService::append_forwarded(metadata::NodeId self, metadata::NodeId sen
   begin_append(std::move(forward.parts),
                [collected, reply](std::size_t i, Result<storage::Appended> outcome) {
                  collected->outcomes[i] = std::move(outcome);
-                 if (--collected->left == 0) reply(std::move(collected->outcomes));
+                 const std::size_t left = collected->left--;
+                 LYNXDB_CHECK(left > 0);
+                 if (left == 1) reply(std::move(collected->outcomes));
                });
 }
 
@@ -122,7 +120,7 @@ Result<TailHold> LeaderService::hold_tail(metadata::Version version,
   // A new query must not start from metadata that lacks a delete. One that is under way goes on.
   const bool is_new = !questions.empty() && !questions.front().end;
   if (const metadata::Version needed = version_with_deletes(); is_new && version < needed)
-    return newer(needed);
+    return TailHold{.newer_version = needed};
   TailHold hold;
   std::vector<metadata::LeaderEpoch> epochs;
   for (const TailQuestion& question : questions)
@@ -130,7 +128,7 @@ Result<TailHold> LeaderService::hold_tail(metadata::Version version,
   for (const TailQuestion& question : questions) {
     const auto read = read_part(question, hold);
     if (!read && read.error().code == ErrorCode::kConflict)
-      return newer(metadata_.state()->version);
+      return TailHold{.newer_version = metadata_.state()->version};
     TRY(read);
   }
   for (std::size_t i = 0; i < questions.size(); ++i)

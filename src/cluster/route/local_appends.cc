@@ -3,6 +3,7 @@
 #include <limits>
 #include <utility>
 
+#include "platform/base/check.h"
 #include "platform/base/machine_limits.h"
 #include "platform/base/pending_writes.h"
 #include "platform/base/runtime.h"
@@ -32,10 +33,6 @@ struct LocalAppends::Call {
   std::uint64_t sequence = 0;  // From 1 on, once it is admitted.
 };
 
-bool LocalAppends::OldestFirst::operator()(const CallPtr& a, const CallPtr& b) const {
-  return a->sequence < b->sequence;
-}
-
 LocalAppends::LocalAppends(AppendHere append, LocalAppendsOptions options)
     : append_(std::move(append)), options_(options), threads_(base::usable_cores(), kUnbounded) {}
 
@@ -62,14 +59,11 @@ void LocalAppends::append(std::vector<storage::AppendRequest> requests, std::siz
 std::optional<Error> LocalAppends::admit(const CallPtr& call) {
   const base::MutexLock lock(mutex_);
   if (stopping_) return retriable("this node is stopping");
-  // The first may always wait: there is no request that is too large.
-  if (waiting_.calls > 0 && (waiting_.calls >= options_.waiting_max ||
-                             waiting_.bytes + call->bytes > options_.waiting_bytes_max))
+  if (!waiting_.has_room(call->bytes, options_.waiting_max, options_.waiting_bytes_max))
     return retriable("too much data is waiting for the leader of the events' partition");
-  ++waiting_.calls;
-  waiting_.bytes += call->bytes;
+  waiting_.add(call->bytes);
   call->sequence = ++admitted_;
-  open_.insert(call);
+  open_.emplace(call->sequence, call);
   queue_.push_back(call);
   return std::nullopt;
 }
@@ -95,13 +89,13 @@ LocalAppends::CallPtr LocalAppends::next() {
   const base::MutexLock lock(mutex_);
   if (queue_.empty()) return nullptr;
   CallPtr call = queue_.front();
-  if (begun_.calls >= options_.begun_max && begun_.bytes + call->bytes > options_.begun_bytes_max)
+  if (begun_.requests >= options_.begun_max &&
+      begun_.bytes + call->bytes > options_.begun_bytes_max)
     return nullptr;
   queue_.pop_front();
-  --waiting_.calls;
-  waiting_.bytes -= call->bytes;
-  ++begun_.calls;
-  begun_.bytes += call->bytes;
+  LYNXDB_CHECK(!call->has_begun && open_.contains(call->sequence));
+  waiting_.remove(call->bytes);
+  begun_.add(call->bytes);
   call->has_begun = true;
   undecided_ += call->left;
   return call;
@@ -113,7 +107,8 @@ void LocalAppends::decided(const CallPtr& call, std::size_t request,
   bool is_last = false;
   {
     const base::MutexLock lock(mutex_);
-    if (open_.contains(call)) {
+    if (open_.contains(call->sequence)) {
+      LYNXDB_CHECK(call->left > 0 && request < call->outcomes.size());
       call->outcomes[request] = std::move(outcome);
       is_last = --call->left == 0;
       if (is_last) close(call);
@@ -124,15 +119,14 @@ void LocalAppends::decided(const CallPtr& call, std::size_t request,
     begin_next();
   }
   const base::MutexLock lock(mutex_);
+  LYNXDB_CHECK(undecided_ > 0);
   if (--undecided_ == 0) all_decided_.notify_all();
 }
 
 void LocalAppends::close(const CallPtr& call) {
   call->ticket.reset();
-  open_.erase(call);
-  Crowd& crowd = call->has_begun ? begun_ : waiting_;
-  --crowd.calls;
-  crowd.bytes -= call->bytes;
+  LYNXDB_CHECK(open_.erase(call->sequence) == 1);
+  (call->has_begun ? begun_ : waiting_).remove(call->bytes);
   if (!call->has_begun) std::erase(queue_, call);
 }
 
@@ -154,7 +148,7 @@ void LocalAppends::end(const Condition& condition) {
   std::vector<CallPtr> ended;
   {
     const base::MutexLock lock(mutex_);
-    for (const CallPtr& call : open_)
+    for (const auto& [sequence, call] : open_)
       if (condition(*call)) ended.push_back(call);
     for (const CallPtr& call : ended) close(call);
   }

@@ -6,14 +6,15 @@
 #include <cstddef>
 #include <deque>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "cluster/rpc/data_handlers.h"
+#include "platform/base/check.h"
 #include "platform/base/mutex.h"
 #include "platform/base/thread_pool.h"
 
@@ -29,6 +30,26 @@ using AppendHere = std::function<void(
 inline Error retriable(std::string why) {
   return {ErrorCode::kUnavailable, std::move(why), "retry with the same batch id"};
 }
+
+// Requests at one stage of their way, and the memory that they take.
+struct RequestLoad {
+  std::size_t requests = 0;
+  std::size_t bytes = 0;
+
+  // The first may always wait: there is no request that is too large.
+  bool has_room(std::size_t more, std::size_t requests_max, std::size_t bytes_max) const {
+    return requests == 0 || (requests < requests_max && bytes + more <= bytes_max);
+  }
+  void add(std::size_t more) {
+    ++requests;
+    bytes += more;
+  }
+  void remove(std::size_t less) {
+    LYNXDB_CHECK(requests > 0 && bytes >= less);
+    --requests;
+    bytes -= less;
+  }
+};
 
 struct LocalAppendsOptions {
   // With the store at a time: so many calls, and more while they take no more memory than that. A
@@ -62,13 +83,6 @@ class LocalAppends {
  private:
   struct Call;
   using CallPtr = std::shared_ptr<Call>;
-  struct OldestFirst {
-    bool operator()(const CallPtr& a, const CallPtr& b) const;
-  };
-  struct Crowd {
-    std::size_t calls = 0;
-    std::size_t bytes = 0;
-  };
 
   std::optional<Error> admit(const CallPtr& call) EXCLUDES(mutex_);
   void begin_next(const CallPtr& on_this_thread = nullptr) EXCLUDES(mutex_);
@@ -84,10 +98,11 @@ class LocalAppends {
   base::Mutex mutex_;
   base::CondVar all_decided_;
   std::uint64_t admitted_ GUARDED_BY(mutex_) = 0;
-  std::set<CallPtr, OldestFirst> open_ GUARDED_BY(mutex_);  // Whoever takes one out answers it.
+  // By sequence. Whoever takes one out answers it.
+  std::map<std::uint64_t, CallPtr> open_ GUARDED_BY(mutex_);
   std::deque<CallPtr> queue_ GUARDED_BY(mutex_);
-  Crowd waiting_ GUARDED_BY(mutex_);
-  Crowd begun_ GUARDED_BY(mutex_);
+  RequestLoad waiting_ GUARDED_BY(mutex_);
+  RequestLoad begun_ GUARDED_BY(mutex_);
   std::size_t undecided_ GUARDED_BY(mutex_) = 0;  // Requests of what has begun.
   bool stopping_ GUARDED_BY(mutex_) = false;
   base::ThreadPool threads_;  // They encode. Last: they end before what they use.

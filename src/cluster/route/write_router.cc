@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "platform/base/backoff.h"
+#include "platform/base/check.h"
 #include "platform/base/runtime.h"
 #include "storage/store/shared_events.h"
 #include "storage/store/write_scope.h"
@@ -152,10 +153,6 @@ struct WriteRouter::Journey {
   std::uint64_t sequence = 0;  // From 1 on, once it is admitted.
 };
 
-bool WriteRouter::OldestFirst::operator()(const JourneyPtr& a, const JourneyPtr& b) const {
-  return a->sequence < b->sequence;
-}
-
 WriteRouter::WriteRouter(ClusterMetadata& metadata, DataCalls& calls, AppendHere here,
                          WriteRouterOptions options)
     : metadata_(metadata),
@@ -204,7 +201,7 @@ std::optional<Error> WriteRouter::admit(const JourneyPtr& journey) {
     return Error{ErrorCode::kOverloaded,
                  "too many requests are waiting for their partitions' leaders", "retry later"};
   journey->sequence = ++admitted_;
-  journeys_.insert(journey);
+  journeys_.emplace(journey->sequence, journey);
   if (journeys_.size() == 1) changed_.notify_all();
   return std::nullopt;
 }
@@ -232,37 +229,24 @@ void WriteRouter::set_out(const JourneyPtr& journey) {
   for (const LegPtr& leg : legs) {
     const auto node = state->nodes.find(leg->leader);
     const bool is_own = node != state->nodes.end() && node->second.name == options_.own_name;
+    const auto done = [this, journey, leg](AppendOutcomes outcomes) {
+      journey->take_outcomes(*leg, std::move(outcomes));
+      land(journey);
+    };
     if (is_own) {
-      append_here(journey, leg);
+      here_.append(journey->requests_of(*leg), leg->bytes, journey->end_of_attempt(), done);
       continue;
     }
-    if (is_first_attempt && forward(*state, journey, leg)) continue;
+    if (is_first_attempt &&
+        forwarder_.forward(*state, {leg->leader, journey->requests_of(*leg), leg->bytes,
+                                    journey->end_of_attempt(), done}))
+      continue;
     const auto refusal = queue(leg);
     if (!refusal) continue;
     for (const std::size_t i : leg->parts) journey->outcomes[i] = *refusal;
     land(journey);
   }
   land(journey);
-}
-
-void WriteRouter::append_here(const JourneyPtr& journey, const LegPtr& leg) {
-  here_.append(journey->requests_of(*leg), leg->bytes, journey->end_of_attempt(),
-               [this, journey, leg](AppendOutcomes outcomes) {
-                 journey->take_outcomes(*leg, std::move(outcomes));
-                 land(journey);
-               });
-}
-
-bool WriteRouter::forward(const metadata::State& state, const JourneyPtr& journey,
-                          const LegPtr& leg) {
-  return forwarder_.forward(state, {.leader = leg->leader,
-                                    .parts = journey->requests_of(*leg),
-                                    .bytes = leg->bytes,
-                                    .deadline = journey->end_of_attempt(),
-                                    .done = [this, journey, leg](AppendOutcomes outcomes) {
-                                      journey->take_outcomes(*leg, std::move(outcomes));
-                                      land(journey);
-                                    }});
 }
 
 std::optional<Error> WriteRouter::queue(const LegPtr& leg) {
@@ -272,10 +256,9 @@ std::optional<Error> WriteRouter::queue(const LegPtr& leg) {
     if (stopping_) return stopping();
     Lane& lane = lanes_[leg->leader];
     Journey& journey = *leg->journey;
-    if (!has_room(lane.queued, leg->bytes))
+    if (!lane.queued.has_room(leg->bytes, options_.waiting_max, options_.waiting_bytes_max))
       return retriable("too much data is waiting for the leader of the events' partition");
-    ++lane.queued.requests;
-    lane.queued.bytes += leg->bytes;
+    lane.queued.add(leg->bytes);
     journey.legs.push_back(leg);
     // Its queue is bounded by what is counted here.
     constexpr auto kAny = std::numeric_limits<std::size_t>::max();
@@ -302,14 +285,14 @@ WriteRouter::JourneyPtr WriteRouter::begin(Leg& leg) {
 WriteRouter::JourneyPtr WriteRouter::take(Leg& leg) {
   JourneyPtr journey = std::exchange(leg.journey, nullptr);
   if (journey == nullptr) return nullptr;
-  Crowd& queued = lanes_[leg.leader].queued;
-  --queued.requests;
-  queued.bytes -= leg.bytes;
+  lanes_[leg.leader].queued.remove(leg.bytes);
   return journey;
 }
 
 void WriteRouter::land(const JourneyPtr& journey) {
-  if (--journey->legs_left == 0) come_back(journey);
+  const std::size_t legs = journey->legs_left--;
+  LYNXDB_CHECK(legs > 0);
+  if (legs == 1) come_back(journey);
 }
 
 void WriteRouter::come_back(const JourneyPtr& journey) {
@@ -331,11 +314,8 @@ void WriteRouter::come_back(const JourneyPtr& journey) {
 void WriteRouter::finish(const JourneyPtr& journey) {
   {
     const base::MutexLock lock(mutex_);
-    journeys_.erase(journey);
-    if (journey->has_place) {
-      --waiting_.requests;
-      waiting_.bytes -= journey->bytes;
-    }
+    LYNXDB_CHECK(journeys_.erase(journey->sequence) == 1);  // It is answered once.
+    if (journey->has_place) waiting_.remove(journey->bytes);
   }
   tell_of_the_stored_part(journey->outcomes);
   journey->done(std::move(journey->outcomes));
@@ -343,23 +323,18 @@ void WriteRouter::finish(const JourneyPtr& journey) {
 
 // --- Waiting -------------------------------------------------------------------------------------
 
-// The first may always wait: there is no request that is too large.
-bool WriteRouter::has_room(const Crowd& crowd, std::size_t bytes) const {
-  return crowd.requests == 0 || (crowd.requests < options_.waiting_max &&
-                                 crowd.bytes + bytes <= options_.waiting_bytes_max);
-}
-
 // False: it is to be answered now.
 bool WriteRouter::wait(Journey& journey) {
   const base::MutexLock lock(mutex_);
+  LYNXDB_CHECK(!journey.again && journey.legs_left == 0);
   journey.legs.clear();
   const Deadline again = base::steady_now() + journey.backoff.next();
   if (stopping_ || again >= journey.deadline) return false;
   if (!journey.has_place) {
-    if (!has_room(waiting_, journey.bytes)) return false;
+    if (!waiting_.has_room(journey.bytes, options_.waiting_max, options_.waiting_bytes_max))
+      return false;
     journey.has_place = true;
-    ++waiting_.requests;
-    waiting_.bytes += journey.bytes;
+    waiting_.add(journey.bytes);
   }
   journey.again = again;
   return true;
@@ -389,7 +364,7 @@ std::vector<WriteRouter::JourneyPtr> WriteRouter::take_due(const metadata::State
   std::vector<JourneyPtr> due;
   const auto now = base::steady_now();
   const base::MutexLock lock(mutex_);
-  for (const JourneyPtr& journey : journeys_) {
+  for (const auto& [sequence, journey] : journeys_) {
     if (!journey->again) continue;
     const bool is_news = journey->hears_news(state);
     if (is_news) journey->backoff.reset();
@@ -406,7 +381,7 @@ void WriteRouter::call_off_late() {
   const auto now = base::steady_now();
   {
     const base::MutexLock lock(mutex_);
-    for (const JourneyPtr& journey : journeys_) {
+    for (const auto& [sequence, journey] : journeys_) {
       if (!stopping_ && now < journey->deadline) continue;
       for (const LegPtr& leg : journey->legs)
         if (JourneyPtr taken = take(*leg)) called_off.push_back(std::move(taken));
@@ -421,7 +396,7 @@ void WriteRouter::stop() {
     const base::MutexLock lock(mutex_);
     stopping_ = true;
     changed_.notify_all();
-    for (const JourneyPtr& journey : journeys_)
+    for (const auto& [sequence, journey] : journeys_)
       if (std::exchange(journey->again, std::nullopt)) waiting.push_back(journey);
   }
   for (const JourneyPtr& journey : waiting) finish(journey);

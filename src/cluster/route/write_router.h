@@ -14,7 +14,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -66,24 +65,15 @@ class WriteRouter {
   struct Journey;
   struct Leg;
   using JourneyPtr = std::shared_ptr<Journey>;
-  struct OldestFirst {
-    bool operator()(const JourneyPtr& a, const JourneyPtr& b) const;
-  };
   using LegPtr = std::shared_ptr<Leg>;
-  struct Crowd {
-    std::size_t requests = 0;
-    std::size_t bytes = 0;
-  };
   // The way to one other node.
   struct Lane {
-    Crowd queued;
+    RequestLoad queued;
     std::unique_ptr<base::ThreadPool> threads;
   };
 
   std::optional<Error> admit(const JourneyPtr& journey) EXCLUDES(mutex_);
   void set_out(const JourneyPtr& journey) EXCLUDES(mutex_);
-  void append_here(const JourneyPtr& journey, const LegPtr& leg);
-  bool forward(const metadata::State& state, const JourneyPtr& journey, const LegPtr& leg);
   std::optional<Error> queue(const LegPtr& leg) EXCLUDES(mutex_);
   JourneyPtr begin(Leg& leg) EXCLUDES(mutex_);
   JourneyPtr take(Leg& leg) REQUIRES(mutex_);
@@ -92,7 +82,6 @@ class WriteRouter {
   bool wait(Journey& journey) EXCLUDES(mutex_);
   void finish(const JourneyPtr& journey) EXCLUDES(mutex_);
 
-  bool has_room(const Crowd& crowd, std::size_t bytes) const;
   void run_clock() EXCLUDES(mutex_);
   bool has_company() EXCLUDES(mutex_);
   std::vector<JourneyPtr> take_due(const metadata::State& state) EXCLUDES(mutex_);
@@ -106,8 +95,8 @@ class WriteRouter {
   base::Mutex mutex_;
   base::CondVar changed_;
   std::uint64_t admitted_ GUARDED_BY(mutex_) = 0;
-  std::set<JourneyPtr, OldestFirst> journeys_ GUARDED_BY(mutex_);
-  Crowd waiting_ GUARDED_BY(mutex_);
+  std::map<std::uint64_t, JourneyPtr> journeys_ GUARDED_BY(mutex_);  // By sequence.
+  RequestLoad waiting_ GUARDED_BY(mutex_);
   bool stopping_ GUARDED_BY(mutex_) = false;
   std::map<metadata::NodeId, Lane> lanes_ GUARDED_BY(mutex_);  // Once made, they stay.
   LocalAppends here_;                                          // After what its answers use.

@@ -2,7 +2,9 @@
 #pragma once
 
 #include <memory>
+#include <span>
 #include <string>
+#include <string_view>
 
 #include "cluster/consensus/raft_group.h"
 #include "cluster/rpc/cluster_tls.h"
@@ -12,6 +14,7 @@
 #include "consensus/metadata/ids.h"
 #include "consensus/raft/message.h"
 #include "platform/base/result.h"
+#include "platform/base/shared_mutex.h"
 
 namespace lynxdb::cluster {
 
@@ -30,16 +33,16 @@ class ClusterHandlers {
   virtual Result<JoinReply> join(const JoinRequest& request, Deadline deadline) = 0;
 };
 
-class ClusterService;
-
-class ClusterServer {
+// Decodes what arrives and encodes the answers, whatever the transport. Thread-safe. The handlers
+// must outlive it.
+class ClusterServer final : public PortHandler {
  public:
   // `address`: host:port, port 0 for any. Errors: kIo, the address cannot be had.
   static Result<std::unique_ptr<ClusterServer>> start(const std::string& address,
                                                       ClusterHandlers& handlers,
                                                       const ClusterTlsPtr& tls,
                                                       Network& network = grpc_network());
-  ~ClusterServer();
+  explicit ClusterServer(ClusterHandlers& handlers) : handlers_(handlers) {}  // Does not listen.
 
   // What answers for the copies of partitions: until it is set, and once it is null, other nodes
   // are told that this one is not ready. When this returns, nobody is in the handlers before.
@@ -47,14 +50,25 @@ class ClusterServer {
 
   int port() const { return port_; }
   // Ends what is under way. Idempotent.
-  void stop();
+  void stop() { listener_.reset(); }
+
+  Result<> call(Method method, const RpcMessage& request, RpcMessage& reply,
+                Deadline deadline) override;
+  Result<> run_share(const RpcMessage& request, const Replies& replies) override;
+  Result<> admit(const std::string& cluster_id) override { return handlers_.admit(cluster_id); }
+  Result<> receive(Traffic traffic, std::span<const std::string_view> messages) override;
 
  private:
-  explicit ClusterServer(ClusterHandlers& handlers);
+  template <typename Request, typename Handle>
+  Result<> call_leader(const RpcMessage& request, RpcMessage& reply, const Handle& handle);
+  template <typename Request, typename Reply, typename Handle>
+  Result<> call_data(const RpcMessage& request, RpcMessage& reply, const Handle& handle);
 
-  const std::unique_ptr<ClusterService> service_;
-  std::unique_ptr<PortListener> listener_;
+  ClusterHandlers& handlers_;
+  base::SharedMutex data_mutex_;  // Shared by all calls into `data_`.
+  DataHandlers* data_ = nullptr;
   int port_ = 0;
+  std::unique_ptr<PortListener> listener_;  // Last: its calls end before what they use.
 };
 
 }  // namespace lynxdb::cluster

@@ -8,12 +8,14 @@
 #include <openssl/x509_vfy.h>
 
 #include <algorithm>
-#include <array>
+#include <chrono>
 #include <ctime>
+#include <format>
 #include <limits>
 #include <string_view>
 #include <utility>
 
+#include "platform/base/c_ptr.h"
 #include "platform/io/whole_file.h"
 
 namespace lynxdb::cluster {
@@ -21,18 +23,14 @@ namespace {
 
 constexpr std::uint64_t kTlsFileBytesMax = std::uint64_t{1} << 20U;
 
-template <auto Free>
-struct Freed {
-  void operator()(auto* object) const { Free(object); }
-};
 void free_stack(STACK_OF(X509) * stack) { sk_X509_pop_free(stack, X509_free); }
 
-using Bio = std::unique_ptr<BIO, Freed<BIO_free>>;
-using Certificate = std::unique_ptr<X509, Freed<X509_free>>;
-using Certificates = std::unique_ptr<STACK_OF(X509), Freed<free_stack>>;
-using Key = std::unique_ptr<EVP_PKEY, Freed<EVP_PKEY_free>>;
-using Store = std::unique_ptr<X509_STORE, Freed<X509_STORE_free>>;
-using StoreContext = std::unique_ptr<X509_STORE_CTX, Freed<X509_STORE_CTX_free>>;
+using Bio = base::CPtr<BIO, BIO_free>;
+using Certificate = base::CPtr<X509, X509_free>;
+using Certificates = base::CPtr<STACK_OF(X509), free_stack>;
+using Key = base::CPtr<EVP_PKEY, EVP_PKEY_free>;
+using Store = base::CPtr<X509_STORE, X509_STORE_free>;
+using StoreContext = base::CPtr<X509_STORE_CTX, X509_STORE_CTX_free>;
 
 struct PemFile {
   std::string_view setting;
@@ -173,11 +171,7 @@ bool holds(const std::string& path, const std::string& text) {
 }  // namespace
 
 std::string utc_text(std::int64_t unix_s) {
-  const std::time_t time = unix_s;
-  std::tm parts{};
-  std::array<char, 32> text{};
-  ::gmtime_r(&time, &parts);
-  return {text.data(), std::strftime(text.data(), text.size(), "%Y-%m-%d %H:%M UTC", &parts)};
+  return std::format("{:%F %R} UTC", std::chrono::sys_seconds(std::chrono::seconds(unix_s)));
 }
 
 std::int64_t end_of_certificate(const X509* certificate) {

@@ -8,16 +8,16 @@
 namespace lynxdb::cluster {
 namespace {
 
+void put_epoch(const replication::EpochStart& from, v1::EpochStart& to) {
+  to.set_epoch(from.epoch);
+  to.set_start(from.start);
+}
+
 void put_at_rest(const NodeReport::LogAtRest& from, v1::LogAtRest& to) {
   to.set_leader_epoch(from.leader_epoch);
   to.set_known_committed(from.known_committed);
-  for (const replication::EpochStart& epoch : from.epochs) {
-    v1::EpochStart& entry = *to.add_epochs();
-    entry.set_epoch(epoch.epoch);
-    entry.set_start(epoch.start);
-  }
-  to.mutable_lost_epoch()->set_epoch(from.lost_epoch.epoch);
-  to.mutable_lost_epoch()->set_start(from.lost_epoch.start);
+  for (const replication::EpochStart& epoch : from.epochs) put_epoch(epoch, *to.add_epochs());
+  put_epoch(from.lost_epoch, *to.mutable_lost_epoch());
 }
 
 // Nothing if the epochs do not ascend.
@@ -153,10 +153,8 @@ Result<TailHold> read(const v1::HoldTailReply& from) {
   if (from.has_failure()) return read(from.failure());
   TailHold to{.newer_version = from.newer_version(),
               .id = from.hold(),
-              .parts = {},
               .rows = from.rows(),
-              .indexes = {from.indexes().begin(), from.indexes().end()},
-              .batches = {}};
+              .indexes = {from.indexes().begin(), from.indexes().end()}};
   for (const v1::TailPart& part : from.parts())
     to.parts.push_back({metadata::PartitionId(part.partition()), {part.flushed(), part.end()}});
   return to;

@@ -137,19 +137,26 @@ AppendOutcomes DataCalls::append(metadata::NodeId at,
   return outcomes;
 }
 
+template <typename Reply, typename Request>
+Result<Reply> DataCalls::ask(metadata::NodeId at, Method method, Request request,
+                             Deadline deadline) {
+  const std::string address = address_of(at);
+  if (address.empty() || !calls_->is_connected(address, deadline)) return no_way(at, address);
+  request.set_cluster_id(options_.cluster_id);
+  if constexpr (requires { request.set_timeout_ms(0); })
+    request.set_timeout_ms(milliseconds_until(deadline));
+  Reply reply;
+  TRY(calls_->call(address, method, request, reply, deadline));
+  return reply;
+}
+
 Result<TailHold> DataCalls::hold_tail(metadata::NodeId at, metadata::Version version,
                                       const std::vector<TailQuestion>& questions,
                                       Deadline deadline) {
-  const std::string address = address_of(at);
-  if (address.empty() || !calls_->is_connected(address, deadline)) return no_way(at, address);
   v1::HoldTailRequest request;
-  request.set_cluster_id(options_.cluster_id);
-  request.set_timeout_ms(milliseconds_until(deadline));
   request.set_version(version);
   for (const TailQuestion& question : questions) put(question, *request.add_parts());
-  v1::HoldTailReply reply;
-  TRY(calls_->call(address, Method::kHoldTail, request, reply, deadline));
-  return read(reply);
+  return read(TRY(ask<v1::HoldTailReply>(at, Method::kHoldTail, std::move(request), deadline)));
 }
 
 void DataCalls::release_tail(metadata::NodeId at, std::uint64_t hold, Deadline deadline) {
@@ -163,24 +170,14 @@ void DataCalls::release_tail(metadata::NodeId at, std::uint64_t hold, Deadline d
 }
 
 Result<NodeReport> DataCalls::report(metadata::NodeId at, Deadline deadline) {
-  const std::string address = address_of(at);
-  if (address.empty() || !calls_->is_connected(address, deadline)) return no_way(at, address);
-  v1::ReportRequest request;
-  request.set_cluster_id(options_.cluster_id);
-  v1::ReportReply reply;
-  TRY(calls_->call(address, Method::kReport, request, reply, deadline));
-  return read(reply);
+  return read(TRY(ask<v1::ReportReply>(at, Method::kReport, v1::ReportRequest(), deadline)));
 }
 
 Result<std::string> DataCalls::inquire(metadata::NodeId at, const std::string& question,
                                        Deadline deadline) {
-  const std::string address = address_of(at);
-  if (address.empty() || !calls_->is_connected(address, deadline)) return no_way(at, address);
   v1::InquireRequest request;
-  request.set_cluster_id(options_.cluster_id);
   request.set_question(question);
-  v1::InquireReply reply;
-  TRY(calls_->call(address, Method::kInquire, request, reply, deadline));
+  auto reply = TRY(ask<v1::InquireReply>(at, Method::kInquire, std::move(request), deadline));
   if (reply.has_failure()) return read(reply.failure());
   return std::move(*reply.mutable_answer());
 }

@@ -65,6 +65,8 @@ class DataCalls {
     std::shared_ptr<PeerStream> stream;
   };
 
+  template <typename Reply, typename Request>
+  Result<Reply> ask(metadata::NodeId at, Method method, Request request, Deadline deadline);
   std::shared_ptr<PeerStream> stream_to(metadata::NodeId node) EXCLUDES(mutex_);
   std::string address_of(metadata::NodeId node) EXCLUDES(mutex_);
 

@@ -34,11 +34,11 @@ struct TailHold {
   // Above the version that was asked for: the reader has to go by this one, and nothing is held.
   metadata::Version newer_version = 0;
   std::uint64_t id = 0;
-  std::vector<HeldPart> parts;       // As they were asked for.
-  std::uint64_t rows = 0;            // Of all parts.
-  std::vector<std::string> indexes;  // That they are in; sorted.
+  std::vector<HeldPart> parts{};       // As they were asked for.
+  std::uint64_t rows = 0;              // Of all parts.
+  std::vector<std::string> indexes{};  // That they are in; sorted.
   // The rows, by partition, then offset: for readers on the same node.
-  std::vector<storage::TailBatchPtr> batches;
+  std::vector<storage::TailBatchPtr> batches{};
 };
 
 // A part of a query that runs here for a reader elsewhere (src/query/distributed gives bytes their

@@ -51,7 +51,7 @@ replication::Fetch read(const v1::Fetch& from) {
           .overdue = from.overdue()};
 }
 
-void put(const replication::FetchAnswer& from, v1::FetchAnswer& to) {
+void put(const replication::FetchAnswer& from, EventsTable& events, v1::FetchAnswer& to) {
   to.set_partition(from.partition.value());
   to.set_id(from.id);
   to.set_leader_epoch(from.leader_epoch);
@@ -63,6 +63,7 @@ void put(const replication::FetchAnswer& from, v1::FetchAnswer& to) {
     put.set_count(batch.count);
     put.set_epoch(batch.epoch);
     if (batch.payload != nullptr) put.set_record(*batch.payload);
+    put.set_events(events.number_of(storage::shared_events_of(batch).get()));
   }
   to.set_diverging_epoch(from.diverging.epoch);
   to.set_diverging_end(from.diverging.end);
@@ -114,15 +115,8 @@ Result<replication::FetchAnswer> read(v1::FetchAnswer& from,
 void put(const Exchange& from, v1::Exchange& to) {
   for (const replication::Fetch& fetch : from.fetches) put(fetch, *to.add_fetches());
   EventsTable events(*to.mutable_events());
-  for (const replication::FetchAnswer& answer : from.answers) {
-    v1::FetchAnswer& added = *to.add_answers();
-    put(answer, added);
-    for (int i = 0; i < added.batches_size(); ++i) {
-      const replication::Batch& batch = answer.batches[static_cast<std::size_t>(i)];
-      added.mutable_batches(i)->set_events(
-          events.number_of(storage::shared_events_of(batch).get()));
-    }
-  }
+  for (const replication::FetchAnswer& answer : from.answers)
+    put(answer, events, *to.add_answers());
 }
 
 Result<Exchange> read_exchange(v1::Exchange& from) {
@@ -134,10 +128,6 @@ Result<Exchange> read_exchange(v1::Exchange& from) {
   for (v1::FetchAnswer& answer : *from.mutable_answers())
     to.answers.push_back(TRY(read(answer, events)));
   return to;
-}
-
-Result<Forward> read_forward(const v1::Forward& from) {
-  return Forward{.id = from.id(), .parts = TRY(read_parts(from.parts(), from.events()))};
 }
 
 ForwardReply read_forward_reply(const v1::ForwardReply& from) {
@@ -184,7 +174,8 @@ Result<ReplicaMessage> decode_replica_message(std::string_view bytes) {
   } else if (message.has_exchange()) {
     read_back.what = TRY(read_exchange(*message.mutable_exchange()));
   } else if (message.has_forward()) {
-    read_back.what = TRY(read_forward(message.forward()));
+    const v1::Forward& forward = message.forward();
+    read_back.what = Forward{forward.id(), TRY(read_parts(forward.parts(), forward.events()))};
   } else if (message.has_forward_reply()) {
     read_back.what = read_forward_reply(message.forward_reply());
   } else {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <grpc/support/log.h>
 
+#include <algorithm>
 #include <array>
 #include <utility>
 
@@ -25,9 +26,7 @@ Sink& sink() {
 bool is_about_handshake(std::string_view file) {
   constexpr std::array<std::string_view, 4> kFiles{
       "ssl_transport_security.cc", "security_handshaker.cc", "handshaker.cc", "chttp2_server.cc"};
-  for (const std::string_view name : kFiles)
-    if (file.ends_with(name)) return true;
-  return false;
+  return std::ranges::any_of(kFiles, [&](std::string_view name) { return file.ends_with(name); });
 }
 
 void take_line(gpr_log_func_args* line) {

@@ -15,19 +15,16 @@
 
 #include "cluster/resolve.h"
 #include "cluster/rpc/node_certificate.h"
+#include "platform/base/c_ptr.h"
 
 namespace lynxdb::cluster {
 namespace {
 
-template <auto Free>
-struct FreedBy {
-  void operator()(auto* object) const { Free(object); }
-};
-using TlsContext = std::unique_ptr<SSL_CTX, FreedBy<SSL_CTX_free>>;
-using TlsSession = std::unique_ptr<SSL, FreedBy<SSL_free>>;
-using MemoryBio = std::unique_ptr<BIO, FreedBy<BIO_free>>;
-using X509Ptr = std::unique_ptr<X509, FreedBy<X509_free>>;
-using KeyPtr = std::unique_ptr<EVP_PKEY, FreedBy<EVP_PKEY_free>>;
+using TlsContext = base::CPtr<SSL_CTX, SSL_CTX_free>;
+using TlsSession = base::CPtr<SSL, SSL_free>;
+using MemoryBio = base::CPtr<BIO, BIO_free>;
+using X509Ptr = base::CPtr<X509, X509_free>;
+using KeyPtr = base::CPtr<EVP_PKEY, EVP_PKEY_free>;
 
 // A connected socket whose reads and writes end with the time-out.
 class ProbeSocket {

@@ -1,4 +1,4 @@
-#include "cluster/rpc/cluster_service.h"
+#include "cluster/rpc/cluster_server.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -22,7 +22,7 @@ class ClusterServiceTest : public ::testing::Test, private ClusterHandlers, priv
     return reply.answer();
   }
 
-  ClusterService service_{*this};
+  ClusterServer service_{*this};
   std::vector<std::string> handled_;
 
  private:
