@@ -14,7 +14,7 @@ constexpr Time kStopTimeout = 90s;  // As systemd's.
 
 // There are only a few writers, so they must count as a crowd.
 ingest::LingerOptions small_crowd_linger() {
-  ingest::LingerOptions options = ingest::LingerOptions::standard();
+  ingest::LingerOptions options;
   options.sender_pause_min = {};
   options.crowd_size = 2;
   options.group_requests_max = 8;

@@ -1,6 +1,5 @@
 #include "ingest/core/bundle_parser.h"
 
-#include <charconv>
 #include <string>
 #include <unordered_set>
 #include <utility>
@@ -8,6 +7,7 @@
 #include "data/event/attached_fields.h"
 #include "data/event/parse/field_edits.h"
 #include "data/event/parse/label_column.h"
+#include "platform/base/numbers.h"
 #include "platform/base/text.h"
 #include "platform/base/utf8.h"
 
@@ -16,12 +16,8 @@ namespace {
 
 // With the space behind it.
 std::optional<std::uint64_t> take_header_number(std::string_view& header) {
-  std::uint64_t number = 0;
-  const auto [end, error] = std::from_chars(header.data(), header.data() + header.size(), number);
-  header.remove_prefix(static_cast<std::size_t>(end - header.data()));
-  if (error != std::errc() || !header.starts_with(' ')) return std::nullopt;
-  header.remove_prefix(1);
-  return number;
+  if (!header.contains(' ')) return std::nullopt;
+  return base::to_number<std::uint64_t>(base::take_until(header, ' '));
 }
 
 // The beginning tells how to read all of it.

@@ -6,6 +6,8 @@
 #include <utility>
 
 #include "ingest/core/parts.h"
+#include "ingest/core/records.h"
+#include "platform/base/check.h"
 
 namespace lynxdb::ingest {
 namespace {
@@ -18,10 +20,11 @@ class DocumentParts : public std::enable_shared_from_this<DocumentParts> {
   void start(const Documents& request) {
     Documents first = request;
     // Ordinary logs stay one atomic batch at any size: they have several bytes for each cell.
-    first.cells_max = std::clamp(request.content.size() / 2, kBatchCellsMax, 8 * kBatchCellsMax);
+    if (!request.name_their_index)
+      first.cells_max = std::clamp(request.content.size() / 2, kBatchCellsMax, 8 * kBatchCellsMax);
     first.on_early_end = [&] { keep(request); };
     // A forbidden source must refuse the request before any part is stored.
-    if (request.origin.check_write)
+    if (request.origin.check_write && !request.name_their_index)
       first.origin.check_write = [&, is_first = true](std::string_view index,
                                                       std::string_view source) mutable {
         const Result<> rest = std::exchange(is_first, false) ? check_sources(index) : Result<>();
@@ -40,11 +43,15 @@ class DocumentParts : public std::enable_shared_from_this<DocumentParts> {
     origin_ = request.origin;
     name_their_index_ = request.name_their_index;
     may_fail_in_part_ = request.may_fail_in_part;
-    digest_ = std::to_string(content_crc(origin_, request.content));
+    lacks_documents_ = request.lacks_documents;
+    // Later parts are logged with a checksum of this, so it must stay as each protocol had it.
+    digest_ = name_their_index_ ? batch_id_of("", request.content)
+                                : std::to_string(content_crc(origin_, request.content));
     documents_.assign(request.documents.begin(), request.documents.end());
     for (Document& one : documents_)
-      for (std::string_view* text : {&one.json, &one.source, &one.id, &one.index,
-                                     &one.fallback_host, &one.marks, &one.overrides})
+      for (std::string_view* text :
+           {&one.json, &one.source, &one.id, &one.index, &one.fallback_host, &one.marks,
+            &one.overrides, &one.key, &one.line})
         *text = texts_.copy(*text);
   }
 
@@ -60,8 +67,10 @@ class DocumentParts : public std::enable_shared_from_this<DocumentParts> {
     outcome_.has_other_cuts = part.has_other_cuts;
     for (const DocumentOutcome& document : part.documents) {
       outcome_.documents.emplace_back(document).id = ids_->copy(document.id);
-      has_stored_ |= document.state == DocumentOutcome::State::kStored;
+      has_stored_ |= document.state == DocumentOutcome::State::kStored ||
+                     (name_their_index_ && document.state == DocumentOutcome::State::kKnown);
     }
+    LYNXDB_CHECK(outcome_.documents.size() <= documents_.size());
     const std::size_t left = documents_.size() - outcome_.documents.size();
     if (outcome_.refusal || left == 0) return finish();
     // The parser copies what it is offered, so it gets little more than it will take.
@@ -79,6 +88,7 @@ class DocumentParts : public std::enable_shared_from_this<DocumentParts> {
            .on_early_end = [] {},
            .continues = has_stored_,
            .may_fail_in_part = may_fail_in_part_,
+           .lacks_documents = lacks_documents_,
            .has_other_cuts = outcome_.has_other_cuts});
   }
 
@@ -96,6 +106,7 @@ class DocumentParts : public std::enable_shared_from_this<DocumentParts> {
   Origin origin_;
   bool name_their_index_ = false;
   bool may_fail_in_part_ = false;
+  bool lacks_documents_ = false;
   std::string digest_;
   event::Arena texts_;
   std::vector<Document> documents_;

@@ -12,6 +12,7 @@
 #include "ingest/core/observer.h"
 #include "ingest/core/records.h"
 #include "ingest/core/tenant_field.h"
+#include "platform/base/check.h"
 #include "platform/base/hash.h"
 
 namespace lynxdb::ingest {
@@ -140,11 +141,12 @@ void store_documents(Ingester& ingester, const Documents& request, DocumentsDone
   auto options = parser_options(request.origin, limits, receipt_ns);
   if (!options.has_value()) return done({.refusal = ingester.refusal(options.error())});
   if (!options->index && !request.name_their_index) options->index = "main";
-  if (request.on_early_end) options->cells_max = request.cells_max;
+  options->cells_max = request.cells_max;
   // Records has measured them without their escapes.
   options->has_records = options->keeps_long_lines = request.name_their_index;
   ParsedDocuments parsed = parse_documents(request.documents, std::move(*options));
   const bool ends_early = parsed.outcomes.size() < request.documents.size();
+  LYNXDB_CHECK(parsed.rows.size() <= parsed.outcomes.size());
   if (ends_early) request.on_early_end();
   const bool has_other_cuts =
       request.has_other_cuts || (ends_early && (parsed.has_new_columns || request.lacks_documents));

@@ -44,7 +44,7 @@ Ingester::Ingester(EventSink& sink, const base::Clock& clock, IngestLimits limit
       clock_(clock),
       limits_(std::move(limits)),
       workers_(threads, kWaitingMax),
-      linger_(clock, LingerOptions::standard(), std::bind_front(&Ingester::submit_group, this)) {}
+      linger_(clock, LingerOptions(), std::bind_front(&Ingester::submit_group, this)) {}
 
 void Ingester::stop() {
   {

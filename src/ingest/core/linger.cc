@@ -2,20 +2,10 @@
 
 #include <utility>
 
+#include "platform/base/check.h"
 #include "platform/base/rare_path.h"
 
 namespace lynxdb::ingest {
-
-LingerOptions LingerOptions::standard() {
-  using std::chrono::milliseconds;
-  return {.interval = milliseconds(80),
-          .sender_pause_min = milliseconds(500),
-          .crowd_size = 16,
-          .crowd_window = milliseconds(500),
-          .request_bytes_max = std::size_t{128} << 10U,
-          .group_requests_max = 64,
-          .group_bytes_max = std::size_t{1} << 20U};
-}
 
 Linger::Linger(const base::Clock& clock, const LingerOptions& options, Dispatch dispatch)
     : clock_(clock), options_(options), dispatch_(std::move(dispatch)) {}
@@ -59,6 +49,7 @@ std::vector<Linger::Task> Linger::await_group(base::SteadyTime end) {
   const base::MutexLock lock(mutex_);
   while (!stopping_ && !is_full() && ended_early_.wait_until(mutex_, end)) {
   }
+  LYNXDB_CHECK(!group_.empty());  // Each group is awaited once.
   if (group_.size() > 1) base::reached<"ingest: several requests are written together">();
   group_bytes_ = 0;
   return std::exchange(group_, {});

@@ -22,19 +22,17 @@ struct Arrival {
 };
 
 struct LingerOptions {
-  static LingerOptions standard();
-
   // Groups end at multiples of this on the wall clock, so that nodes send at the same time.
-  std::chrono::milliseconds interval{};
+  std::chrono::milliseconds interval{80};
   // A sender that returns sooner may be waiting for each answer, and a delay would slow it down.
-  std::chrono::milliseconds sender_pause_min{};
+  std::chrono::milliseconds sender_pause_min{500};
   // Requests wait while at least `crowd_size` that could wait have arrived within `crowd_window`.
-  std::size_t crowd_size = 0;
-  std::chrono::milliseconds crowd_window{};
-  std::size_t request_bytes_max = 0;
+  std::size_t crowd_size = 16;
+  std::chrono::milliseconds crowd_window{500};
+  std::size_t request_bytes_max = std::size_t{128} << 10U;
   // A group that reaches either limit ends at once.
-  std::size_t group_requests_max = 0;
-  std::size_t group_bytes_max = 0;
+  std::size_t group_requests_max = 64;
+  std::size_t group_bytes_max = std::size_t{1} << 20U;
 };
 
 // Thread-safe. Holds two groups at most, and 512 KB for the times of senders.

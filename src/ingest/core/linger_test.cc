@@ -45,7 +45,7 @@ class LingerTest : public ::testing::Test {
   }
 
   base::ManualClock clock_{0};
-  LingerOptions options_ = LingerOptions::standard();
+  LingerOptions options_;
   std::vector<std::uint64_t> held_;
   std::vector<std::uint64_t> dispatched_;
   std::vector<std::size_t> group_sizes_;

@@ -4,7 +4,6 @@
 #include <xxhash.h>
 
 #include <algorithm>
-#include <memory>
 #include <span>
 #include <utility>
 
@@ -13,7 +12,7 @@
 #include "data/event/value.h"
 #include "data/input/json_members.h"
 #include "ingest/core/documents.h"
-#include "ingest/core/parts.h"
+#include "platform/base/check.h"
 #include "platform/base/utf8.h"
 
 namespace lynxdb::ingest {
@@ -125,97 +124,20 @@ void note_refused(RecordsOutcome& outcome, std::size_t number, Reason reason, st
     outcome.first_refused = outcome.all_refused.back();
 }
 
-// The records of a request become batches, one after the other: mostly one.
-class RecordStore : public std::enable_shared_from_this<RecordStore> {
- public:
-  RecordStore(Ingester& ingester, Origin origin, RecordsDone done)
-      : ingester_(ingester), origin_(std::move(origin)), done_(std::move(done)) {}
-
-  void start(const Records& records) {
-    std::size_t number = 0;
-    std::vector<Document> documents = records.documents();
-    for (const Document& document : documents) {
-      const bool is_long = records.is_too_long(number);
-      lacks_documents_ |= is_long;
-      if (records.is_refused(number))
-        note_refused(outcome_, number, is_long ? Reason::kTooLarge : Reason::kMalformed,
-                     document.json);
-      else
-        numbers_.push_back(number);
-      ++number;
-    }
-    ingester_.counters().failed_events += outcome_.refused;
-    store_part(accepted_documents(records, std::move(documents)), records.text(), [&] {
-      kept_ = records;
-      kept_documents_ = accepted_documents(*kept_, kept_->documents());
-      digest_ = batch_id_of("", records.text());
-    });
+// `outcome` has the records that were refused before, and `numbers` that of each document.
+RecordsOutcome with_documents(RecordsOutcome outcome, std::span<const std::size_t> numbers,
+                              const DocumentsOutcome& stored) {
+  LYNXDB_CHECK(stored.documents.size() <= numbers.size());
+  outcome.refusal = stored.refusal;
+  for (std::size_t i = 0; i < stored.documents.size(); ++i) {
+    const DocumentOutcome& document = stored.documents[i];
+    if (document.state == DocumentOutcome::State::kRefused)
+      note_refused(outcome, numbers[i], document.reason, document.message, document.index);
+    else if (document.state != DocumentOutcome::State::kFailed)
+      ++outcome.stored;
   }
-
- private:
-  std::vector<Document> accepted_documents(const Records& records,
-                                           std::vector<Document> documents) const {
-    std::size_t accepted = 0;
-    for (std::size_t number = 0; number < documents.size(); ++number) {
-      if (!origin_.source.empty()) documents[number].source = {};
-      if (!records.is_refused(number)) documents[accepted++] = documents[number];
-    }
-    documents.resize(accepted);
-    return documents;
-  }
-
-  void store_part(std::span<const Document> documents, std::string_view content,
-                  std::function<void()> on_early_end) {
-    Origin origin = origin_;
-    origin.batch_id = part_id(origin_.batch_id, parts_++);
-    store_documents(
-        ingester_,
-        {.documents = documents,
-         .content = content,
-         .origin = std::move(origin),
-         .name_their_index = true,
-         .on_early_end = std::move(on_early_end),
-         .continues = outcome_.stored > 0,
-         .lacks_documents = lacks_documents_,
-         .has_other_cuts = has_other_cuts_},
-        [self = shared_from_this()](const DocumentsOutcome& part) { self->go_on(part); });
-  }
-
-  void go_on(const DocumentsOutcome& part) {
-    outcome_.refusal = part.refusal;
-    has_other_cuts_ = part.has_other_cuts;
-    if (outcome_.refusal && outcome_.stored > 0)
-      outcome_.refusal->error.message += " (earlier parts of this large request are stored)";
-    for (const DocumentOutcome& document : part.documents) {
-      const std::size_t number = numbers_[taken_++];
-      if (document.state == DocumentOutcome::State::kRefused)
-        note_refused(outcome_, number, document.reason, document.message, document.index);
-      else if (document.state != DocumentOutcome::State::kFailed)
-        ++outcome_.stored;
-    }
-    if (outcome_.refusal || taken_ == numbers_.size()) return done_(outcome_);
-    // What is offered is copied, so not all the rest is.
-    const std::size_t offered = std::min(2 * part.documents.size(), numbers_.size() - taken_);
-    ingester_.run_soon([self = shared_from_this(), offered] {
-      self->store_part(std::span(self->kept_documents_).subspan(self->taken_, offered),
-                       self->digest_, [] {});
-    });
-  }
-
-  Ingester& ingester_;
-  const Origin origin_;
-  const RecordsDone done_;
-  std::vector<std::size_t> numbers_;  // Of the records that became documents.
-  std::size_t taken_ = 0;             // Of these.
-  std::size_t parts_ = 0;
-  bool lacks_documents_ = false;  // See Documents.
-  bool has_other_cuts_ = false;
-  RecordsOutcome outcome_;
-  // Only of a request that has several parts.
-  std::optional<Records> kept_;
-  std::vector<Document> kept_documents_;
-  std::string digest_;
-};
+  return outcome;
+}
 
 }  // namespace
 
@@ -413,7 +335,35 @@ void store_records(Ingester& ingester, const Records& records, Origin origin, Re
     return done({.refusal = refusal});
   }
   origin.shipped_line = std::max(origin.shipped_line, event::ShippedLine::kLog);
-  std::make_shared<RecordStore>(ingester, std::move(origin), std::move(done))->start(records);
+  std::vector<Document> documents = records.documents();
+  std::vector<std::size_t> numbers;
+  RecordsOutcome outcome;
+  bool lacks_documents = false;
+  for (std::size_t number = 0; number < documents.size(); ++number) {
+    const bool is_long = records.is_too_long(number);
+    lacks_documents |= is_long;
+    if (records.is_refused(number)) {
+      note_refused(outcome, number, is_long ? Reason::kTooLarge : Reason::kMalformed,
+                   documents[number].json);
+      continue;
+    }
+    if (!origin.source.empty()) documents[number].source = {};
+    documents[numbers.size()] = documents[number];
+    numbers.push_back(number);
+  }
+  documents.resize(numbers.size());
+  ingester.counters().failed_events += outcome.refused;
+  auto answer = [outcome = std::move(outcome), numbers = std::move(numbers),
+                 done = std::move(done)](const DocumentsOutcome& stored) mutable {
+    done(with_documents(std::move(outcome), numbers, stored));
+  };
+  store_documents(ingester,
+                  {.documents = documents,
+                   .content = records.text(),
+                   .origin = std::move(origin),
+                   .name_their_index = true,
+                   .lacks_documents = lacks_documents},
+                  std::move(answer));
 }
 
 std::string batch_id_of(std::string_view sender, std::string_view content) {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "ingest/core/records.h"
+#include "platform/base/check.h"
 #include "platform/base/hash.h"
 #include "platform/base/thread_pool.h"
 #include "storage/store/dedup_window.h"
@@ -49,6 +50,7 @@ class TenantClaims : public std::enable_shared_from_this<TenantClaims> {
   static constexpr auto kSettled = static_cast<std::size_t>(-1);
 
   void answered(std::size_t request, Result<storage::Appended> answer) {
+    LYNXDB_CHECK(unanswered_ > 0 && open_[request] != kSettled);
     const bool is_taken = !answer && answer.error().code == ErrorCode::kConflict;
     if (!is_taken || round_ == kOwnIdRound)
       done_(std::exchange(open_[request], kSettled), std::move(answer));

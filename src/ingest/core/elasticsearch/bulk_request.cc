@@ -1,6 +1,8 @@
 #include "ingest/core/elasticsearch/bulk_request.h"
 
+#include <array>
 #include <optional>
+#include <utility>
 
 #include "data/event/parse/json_containers.h"
 #include "data/input/json_members.h"
@@ -77,23 +79,13 @@ Result<BulkItem> read_action(std::string_view text, std::size_t line,
 }  // namespace
 
 std::string_view without_byte_order_mark(std::string_view body) {
-  constexpr std::string_view kMark = "\xef\xbb\xbf";
-  if (body.starts_with(kMark)) body.remove_prefix(kMark.size());
+  base::take_prefix(body, base::kByteOrderMark);
   return body;
 }
 
 std::string_view to_string(BulkAction action) {
-  switch (action) {
-    case BulkAction::kIndex:
-      return "index";
-    case BulkAction::kCreate:
-      return "create";
-    case BulkAction::kUpdate:
-      return "update";
-    case BulkAction::kDelete:
-      break;
-  }
-  return "delete";
+  constexpr std::array kNames{"index", "create", "update", "delete"};
+  return kNames[std::to_underlying(action)];
 }
 
 Result<std::vector<BulkItem>> read_bulk(std::string_view body, std::string_view default_index) {
