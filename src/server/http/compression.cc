@@ -8,6 +8,8 @@
 #include <cstring>
 #include <optional>
 
+#include "platform/base/bytes.h"
+#include "platform/base/c_ptr.h"
 #include "platform/base/check.h"
 #include "platform/base/string_capacity.h"
 #include "platform/base/text.h"
@@ -53,10 +55,7 @@ Error too_large_unpacked(std::size_t bytes_max) {
 std::size_t said_bytes(std::string_view packed) {
   constexpr std::size_t kLeast = 18;
   if (packed.size() < kLeast) return 0;
-  std::size_t bytes = 0;
-  for (std::size_t i = 1; i <= 4; ++i)
-    bytes = bytes << 8U | static_cast<unsigned char>(packed[packed.size() - i]);
-  return bytes;
+  return base::ByteReader(packed.substr(packed.size() - 4)).fixed<std::uint32_t>();
 }
 
 // The usual gzip body, a single member, in one step and a third of zlib's time. Nullopt for all
@@ -70,8 +69,8 @@ std::optional<std::string> inflate_member(std::string_view packed, std::size_t b
     return std::nullopt;
   if (size > std::min(bytes_max, packed.size() * kRatioMax) || (has_room && !has_room(size)))
     return std::nullopt;
-  const std::unique_ptr<libdeflate_decompressor, decltype(&::libdeflate_free_decompressor)> in(
-      ::libdeflate_alloc_decompressor(), ::libdeflate_free_decompressor);
+  const base::CPtr<libdeflate_decompressor, ::libdeflate_free_decompressor> in(
+      ::libdeflate_alloc_decompressor());
   LYNXDB_CHECK(in != nullptr);
   std::string out(size + padding, '\0');
   std::size_t read = 0;
@@ -149,18 +148,11 @@ Result<std::string> unpack(std::string_view packed, ContentCoding coding, std::s
 }
 
 ApiError unpack_failure(const Error& error) {
-  ApiError failure{.status = 400,
-                   .code = "VALIDATION_ERROR",
-                   .message = error.message,
-                   .suggestion = error.suggestion};
-  if (error.code == ErrorCode::kOverloaded) {
-    failure.status = 413;
-    failure.code = "PAYLOAD_TOO_LARGE";
-  } else if (error.code == ErrorCode::kOutOfBudget) {
-    failure.status = 429;
-    failure.code = "BACKPRESSURE";
-  }
-  return failure;
+  if (error.code == ErrorCode::kOverloaded)
+    return {413, "PAYLOAD_TOO_LARGE", error.message, error.suggestion};
+  if (error.code == ErrorCode::kOutOfBudget)
+    return {429, "BACKPRESSURE", error.message, error.suggestion};
+  return {400, "VALIDATION_ERROR", error.message, error.suggestion};
 }
 
 std::optional<ApiError> unpack_body(Request& request, std::size_t bytes_max,

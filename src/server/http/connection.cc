@@ -202,7 +202,7 @@ class Connection final : public ConnectionBase,
     Request request;
     keep_alive_ = parser.keep_alive();
     http_1_0_ = parser.get().version() == 10;
-    request.method = method_of(parser.get().method());
+    request.method = method_named(parser.get().method_string());
     request.method_text = parser.get().method_string();
     for (const auto& field : parser.get()) request.headers.add(field.name_string(), field.value());
     request.peer = client_;
@@ -261,8 +261,7 @@ class Connection final : public ConnectionBase,
                                            Front::Plan plan) {
     const SteadyTime end = std::chrono::steady_clock::now() + server_.options.upload_hold;
     while (plan.may_wait && std::chrono::steady_clock::now() < end) {
-      if (!co_await pause(kAskAgainTime) || client_left())
-        co_return Front::Plan{.route = nullptr, .answer = std::nullopt, .hangs_up = true};
+      if (!co_await pause(kAskAgainTime) || client_left()) co_return Front::Plan{.hangs_up = true};
       request.path = path;
       plan = server_.front.plan(request);
     }
@@ -440,7 +439,8 @@ class Connection final : public ConnectionBase,
       response = exchange->take_response();
     }
     while (!response) {
-      co_await wait(watched);
+      // Until somebody wakes the connection, or it is time to look after the client.
+      co_await pause(watched ? std::chrono::nanoseconds(kWatchInterval) : 1h);
       if (closing_ || (watched && client_left())) {
         exchange->cancel();
         co_return false;
@@ -451,11 +451,6 @@ class Connection final : public ConnectionBase,
     // A client that has its answer may send its next body: the memory of this one is free by then.
     if (response->stream == nullptr) exchange.reset();
     co_return co_await send(is_head, std::move(*response), std::move(exchange));
-  }
-
-  // Until somebody wakes the connection, or it is time to look after the client.
-  asio::awaitable<void> wait(bool watched) {
-    co_await pause(watched ? std::chrono::nanoseconds(kWatchInterval) : 1h);
   }
 
   asio::awaitable<bool> pause(std::chrono::nanoseconds time) override {

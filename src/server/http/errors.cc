@@ -30,54 +30,37 @@ Response refusal_response(RefusalWords words, const Request& request, const ApiE
 }
 
 ApiError api_error(const Error& error) {
-  ApiError out{.status = 400,
-               .code = "VALIDATION_ERROR",
-               .message = error.message,
-               .suggestion = error.suggestion};
-  const auto set = [&out](int status, std::string_view code) {
-    out.status = status;
-    out.code = code;
+  const auto as = [&](int status, std::string_view code) {
+    return ApiError{status, code, error.message, error.suggestion};
   };
   switch (error.code) {
     case ErrorCode::kInvalidArgument:
       break;
     case ErrorCode::kParse:
-      set(400, "PARSE_ERROR");
-      break;
+      return as(400, "PARSE_ERROR");
     case ErrorCode::kForbidden:
-      set(403, "FORBIDDEN");
-      break;
+      return as(403, "FORBIDDEN");
     case ErrorCode::kNotFound:
-      set(404, "NOT_FOUND");
-      break;
+      return as(404, "NOT_FOUND");
     case ErrorCode::kConflict:
-      set(409, "CONFLICT");
-      break;
+      return as(409, "CONFLICT");
     case ErrorCode::kOverloaded:
-      set(429, "BACKPRESSURE");
-      break;
+      return as(429, "BACKPRESSURE");
     case ErrorCode::kUnavailable:
-      set(503, "UNAVAILABLE");
-      break;
+      return as(503, "UNAVAILABLE");
     case ErrorCode::kCancelled:
-      set(499, "CANCELLED");
-      break;
+      return as(499, "CANCELLED");
     case ErrorCode::kTimeout:
-      set(408, "QUERY_TIMEOUT");
-      break;
+      return as(408, "QUERY_TIMEOUT");
     case ErrorCode::kOutOfBudget:
-      if (error.cause == ErrorCause::kPoolFull)
-        set(503, "QUERY_POOL_EXHAUSTED");
-      else
-        set(400, "QUERY_MEMORY_EXCEEDED");
-      break;
+      return error.cause == ErrorCause::kPoolFull ? as(503, "QUERY_POOL_EXHAUSTED")
+                                                  : as(400, "QUERY_MEMORY_EXCEEDED");
     case ErrorCode::kCorruption:
     case ErrorCode::kIo:
     case ErrorCode::kTooNew:
-      set(500, "INTERNAL_ERROR");
-      break;
+      return as(500, "INTERNAL_ERROR");
   }
-  return out;
+  return as(400, "VALIDATION_ERROR");
 }
 
 Response validation_error(std::string message, std::string suggestion) {

@@ -68,18 +68,17 @@ Front::Plan Front::plan(Request& head) const {
   reroute_firehose(head);
   if (!is_open_.load()) return closed_(head);
   if (std::optional<Response> file = files_ ? files_(head) : std::nullopt)
-    return {.route = nullptr, .answer = std::move(file), .hangs_up = false};
+    return {.answer = std::move(file)};
   Router::Match match = router_.find(head.method, head.path);
   if (match.route != nullptr) {
     head.path_parameters = std::move(match.parameters);
-    if (shutting_down() && match.route->hangs_up)
-      return {.route = nullptr, .answer = std::nullopt, .hangs_up = true};
+    if (shutting_down() && match.route->hangs_up) return {.hangs_up = true};
     if (shutting_down() && !match.route->always) {
       Response response = refusal_response(
           match.route->refusal, head,
           {.status = 503, .code = "SHUTTING_DOWN", .message = "the server is shutting down"});
       response.close = true;
-      return {.route = nullptr, .answer = std::move(response), .hangs_up = false};
+      return {.answer = std::move(response)};
     }
     std::optional<Response> refusal =
         guard_.admit ? guard_.admit(head, *match.route) : std::nullopt;
@@ -87,26 +86,25 @@ Front::Plan Front::plan(Request& head) const {
     if (refusal) {
       // Now, because this refusal may never be sent.
       if (head.delivery != nullptr) tracker_.end(head, *refusal);
-      if (refusal->status == 503 && match.route->hangs_up)
-        return {.route = nullptr, .answer = std::nullopt, .hangs_up = true};
+      if (refusal->status == 503 && match.route->hangs_up) return {.hangs_up = true};
       const bool may_wait = refusal->status == 503 && match.route->upload;
-      return {.route = nullptr, .answer = std::move(refusal), .may_wait = may_wait};
+      return {.answer = std::move(refusal), .may_wait = may_wait};
     }
     if (match.route->parameters)
       if (const auto known = check_parameters(head.query, *match.route->parameters); !known)
-        return {.route = nullptr, .answer = error_response(known.error()), .hangs_up = false};
-    return {.route = match.route, .answer = std::nullopt, .hangs_up = false};
+        return {.answer = error_response(known.error())};
+    return {.route = match.route};
   }
   if (tracker_.begin) tracker_.begin(head, nullptr);
   if (match.allowed.empty() && head.path != "*")
-    return {.route = nullptr, .answer = not_found(head.path, match.nearest), .hangs_up = false};
+    return {.answer = not_found(head.path, match.nearest)};
   if (head.method == Method::kOptions) {
     Response response;
     response.status = 204;
     response.headers.add("Allow", match.allowed);
-    return {.route = nullptr, .answer = std::move(response), .hangs_up = false};
+    return {.answer = std::move(response)};
   }
-  return {.route = nullptr, .answer = method_not_allowed(head, match.allowed), .hangs_up = false};
+  return {.answer = method_not_allowed(head, match.allowed)};
 }
 
 void Front::track_refusal(const Request& head, const ApiError& why) const {

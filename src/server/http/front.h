@@ -70,7 +70,7 @@ class Front {
   // the body and call the route. Sets the request's id and path parameters.
   struct Plan {
     const Route* route = nullptr;
-    std::optional<Response> answer;
+    std::optional<Response> answer{};
     bool hangs_up = false;
     bool may_wait = false;  // The answer is "not yet", to a client that would give up: ask again.
   };

@@ -10,27 +10,19 @@
 namespace lynxdb::server {
 namespace {
 
-struct Spelling {
-  std::string_view name;
-  std::size_t parameter = 0;  // Which one of `known` it spells.
-};
-
-std::vector<Spelling> spellings_of(std::span<const std::string_view> known) {
-  std::vector<Spelling> spellings;
-  for (std::size_t i = 0; i < known.size(); ++i) {
-    for (std::string_view rest = known[i]; !rest.empty();) {
-      spellings.push_back({base::take_until(rest, '|'), i});
-    }
-  }
-  return spellings;
+bool spells(std::string_view parameter, std::string_view name) {
+  while (!parameter.empty())
+    if (base::take_until(parameter, '|') == name) return true;
+  return false;
 }
 
-Error unknown(std::string_view name, const std::vector<Spelling>& spellings) {
+Error unknown(std::string_view name, std::span<const std::string_view> parameters) {
   constexpr std::size_t kShownMax = 64;
   Error error{ErrorCode::kInvalidArgument,
               "unknown parameter '" + std::string(name.substr(0, kShownMax)) + "'"};
   std::vector<std::string_view> names;
-  for (const Spelling& spelling : spellings) names.push_back(spelling.name);
+  for (std::string_view rest : parameters)
+    while (!rest.empty()) names.push_back(base::take_until(rest, '|'));
   if (const auto nearest = base::suggest(name.substr(0, kShownMax), names)) {
     error.suggestion = "did you mean " + *nearest + "?";
     return error;
@@ -52,14 +44,13 @@ Error repeated(std::string_view name, std::string_view before) {
 }  // namespace
 
 Result<> check_parameters(const Parameters& given, std::span<const std::string_view> known) {
-  const std::vector<Spelling> spellings = spellings_of(known);
   std::vector<std::string_view> seen(known.size());
   for (const auto& [name, value] : given.all()) {
-    const auto found = std::ranges::find(spellings, std::string_view(name), &Spelling::name);
-    if (found == spellings.end()) return unknown(name, spellings);
-    std::string_view& before = seen[found->parameter];
+    const auto found = std::ranges::find_if(known, [&](auto one) { return spells(one, name); });
+    if (found == known.end()) return unknown(name, known);
+    std::string_view& before = seen[static_cast<std::size_t>(found - known.begin())];
     if (!before.empty()) return repeated(name, before);
-    before = found->name;
+    before = name;
   }
   return {};
 }

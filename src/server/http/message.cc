@@ -2,32 +2,22 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/beast/http/status.hpp>
+#include <utility>
 
 #include "platform/base/percent_encoding.h"
 #include "platform/base/text.h"
 
 namespace lynxdb::server {
 
-std::string_view to_string(Method method) {
-  switch (method) {
-    case Method::kGet:
-      return "GET";
-    case Method::kHead:
-      return "HEAD";
-    case Method::kPost:
-      return "POST";
-    case Method::kPut:
-      return "PUT";
-    case Method::kPatch:
-      return "PATCH";
-    case Method::kDelete:
-      return "DELETE";
-    case Method::kOptions:
-      return "OPTIONS";
-    case Method::kOther:
-      break;
-  }
-  return "OTHER";
+constexpr std::array<std::string_view, 8> kMethodNames{"GET",   "HEAD",   "POST",    "PUT",
+                                                       "PATCH", "DELETE", "OPTIONS", "OTHER"};
+
+std::string_view to_string(Method method) { return kMethodNames[std::to_underlying(method)]; }
+
+Method method_named(std::string_view name) {
+  const auto found = std::find(kMethodNames.begin(), kMethodNames.end() - 1, name);
+  return static_cast<Method>(found - kMethodNames.begin());
 }
 
 std::optional<std::string_view> Headers::find(std::string_view name) const {
@@ -50,12 +40,11 @@ std::string_view Parameters::get(std::string_view name) const {
 Parameters parse_query_string(std::string_view text) {
   Parameters parameters;
   while (!text.empty()) {
-    const std::string_view pair = base::take_until(text, '&');
+    std::string_view pair = base::take_until(text, '&');
     if (pair.empty()) continue;
-    const std::size_t equals = std::min(pair.find('='), pair.size());
-    const std::string_view value = equals == pair.size() ? "" : pair.substr(equals + 1);
-    parameters.add(base::percent_decode(pair.substr(0, equals), base::PlusSign::kSpace),
-                   base::percent_decode(value, base::PlusSign::kSpace));
+    const std::string_view name = base::take_until(pair, '=');
+    parameters.add(base::percent_decode(name, base::PlusSign::kSpace),
+                   base::percent_decode(pair, base::PlusSign::kSpace));
   }
   return parameters;
 }
@@ -76,42 +65,7 @@ Result<> set_target(std::string_view target, Request& request) {
 }
 
 std::string_view reason_phrase(int status) {
-  constexpr std::array<std::pair<int, std::string_view>, 31> kPhrases = {{
-      {100, "Continue"},
-      {200, "OK"},
-      {201, "Created"},
-      {202, "Accepted"},
-      {204, "No Content"},
-      {207, "Multi-Status"},
-      {302, "Found"},
-      {304, "Not Modified"},
-      {400, "Bad Request"},
-      {401, "Unauthorized"},
-      {403, "Forbidden"},
-      {404, "Not Found"},
-      {405, "Method Not Allowed"},
-      {408, "Request Timeout"},
-      {409, "Conflict"},
-      {410, "Gone"},
-      {411, "Length Required"},
-      {412, "Precondition Failed"},
-      {413, "Payload Too Large"},
-      {414, "URI Too Long"},
-      {415, "Unsupported Media Type"},
-      {417, "Expectation Failed"},
-      {422, "Unprocessable Entity"},
-      {429, "Too Many Requests"},
-      {431, "Request Header Fields Too Large"},
-      {499, "Client Closed Request"},
-      {500, "Internal Server Error"},
-      {501, "Not Implemented"},
-      {502, "Bad Gateway"},
-      {503, "Service Unavailable"},
-      {505, "HTTP Version Not Supported"},
-  }};
-  for (const auto& [known, phrase] : kPhrases)
-    if (known == status) return phrase;
-  return "Unknown";
+  return boost::beast::http::obsolete_reason(static_cast<boost::beast::http::status>(status));
 }
 
 }  // namespace lynxdb::server

@@ -22,6 +22,7 @@ struct ApiError;  // errors.h
 
 enum class Method : std::uint8_t { kGet, kHead, kPost, kPut, kPatch, kDelete, kOptions, kOther };
 std::string_view to_string(Method method);
+Method method_named(std::string_view name);
 
 // Header fields in order. Names compare without case.
 class Headers {

@@ -55,27 +55,6 @@ std::optional<Response> check_framing(const HeadParser& parser, const Request& r
   return std::nullopt;
 }
 
-Method method_of(http::verb verb) {
-  switch (verb) {
-    case http::verb::get:
-      return Method::kGet;
-    case http::verb::head:
-      return Method::kHead;
-    case http::verb::post:
-      return Method::kPost;
-    case http::verb::put:
-      return Method::kPut;
-    case http::verb::patch:
-      return Method::kPatch;
-    case http::verb::delete_:
-      return Method::kDelete;
-    case http::verb::options:
-      return Method::kOptions;
-    default:
-      return Method::kOther;
-  }
-}
-
 Response bad_request(int status, std::string message) {
   Response response = error_response(
       ApiError{.status = status, .code = "BAD_REQUEST", .message = std::move(message)});

@@ -29,8 +29,6 @@ struct Framing {
 std::optional<Response> check_framing(const HeadParser& parser, const Request& request,
                                       std::size_t header_bytes_max, Framing& framing);
 
-Method method_of(boost::beast::http::verb verb);
-
 // Answers that end the connection.
 Response bad_request(int status, std::string message);
 ApiError too_large(std::size_t bytes_max, std::string_view setting);

@@ -19,19 +19,14 @@
 #include <ctime>
 #include <functional>
 
+#include "platform/base/c_ptr.h"
+
 namespace lynxdb::server {
 namespace {
 
-template <auto Free>
-struct Freer {
-  template <typename T>
-  void operator()(T* pointer) const {
-    Free(pointer);
-  }
-};
-using KeyPtr = std::unique_ptr<EVP_PKEY, Freer<EVP_PKEY_free>>;
-using CertificatePtr = std::unique_ptr<X509, Freer<X509_free>>;
-using BioPtr = std::unique_ptr<BIO, Freer<BIO_free_all>>;
+using KeyPtr = base::CPtr<EVP_PKEY, EVP_PKEY_free>;
+using CertificatePtr = base::CPtr<X509, X509_free>;
+using BioPtr = base::CPtr<BIO, BIO_free_all>;
 
 Error tls_error(std::string what) {
   char text[256] = "";

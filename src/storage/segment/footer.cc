@@ -4,6 +4,7 @@
 
 #include "data/event/value_codec.h"
 #include "platform/base/bytes.h"
+#include "platform/base/field_codec.h"
 #include "platform/base/hash.h"
 #include "storage/segment/encoding/compression.h"
 #include "storage/segment/footer_format.h"
@@ -16,8 +17,7 @@ namespace {
 constexpr std::uint64_t kChunksPerDescriptionPage = 512;
 
 void put_range(ByteRange range, std::string& out) {
-  base::put_varint(range.offset, out);
-  base::put_varint(range.size, out);
+  base::FieldWriter{out}(range.offset, range.size);
 }
 
 bool is_split(const ColumnChunk& chunk) { return chunk.body.size != 0; }
@@ -29,20 +29,17 @@ bool needs_version_5(const ColumnChunk& chunk) {
 
 void put_column(const ColumnChunk& chunk, std::uint64_t origin_ns, std::string& out) {
   const bool bounded = !chunk.min.is_null() || !chunk.max.is_null();
-  base::put_varint(chunk.column, out);
-  put_range(chunk.bytes, out);
-  base::put_fixed(
-      static_cast<std::uint8_t>(static_cast<unsigned>(chunk.type) | (chunk.mixed ? kMixedFlag : 0) |
-                                (bounded ? kBoundsFlag : 0) | (is_split(chunk) ? kSplitFlag : 0)),
-      out);
-  base::put_varint(chunk.null_count, out);
-  base::put_varint(chunk.distinct, out);
+  base::FieldWriter io{out};
+  io(chunk.column, chunk.bytes.offset, chunk.bytes.size);
+  io.fixed(static_cast<std::uint8_t>(static_cast<unsigned>(chunk.type) |
+                                     (chunk.mixed ? kMixedFlag : 0) | (bounded ? kBoundsFlag : 0) |
+                                     (is_split(chunk) ? kSplitFlag : 0)));
+  io(chunk.null_count, chunk.distinct);
   if (bounded) {
     event::encode_value(shifted_bound(chunk.min, -origin_ns), out);
     event::encode_value(shifted_bound(chunk.max, -origin_ns), out);
   }
-  base::put_varint(chunk.needs.size(), out);
-  for (const std::uint32_t column : chunk.needs) base::put_varint(column, out);
+  io(chunk.needs);
   if (is_split(chunk)) put_range(chunk.body, out);
 }
 
@@ -53,26 +50,14 @@ void put_description(const RowGroup& group, std::uint64_t origin_ns, std::string
   for (const ColumnChunk& chunk : group.columns) put_column(chunk, origin_ns, out);
 }
 
-void put_source(const OffsetRange& source, std::string& out) {
-  base::put_varint(source.partition, out);
-  base::put_varint(source.begin, out);
-  base::put_varint(source.end, out);
-  base::put_varint(source.rows, out);
-}
-
 void put_segment_facts(const Footer& footer, std::string& out) {
-  base::put_string(footer.segment_id, out);
-  base::put_string(footer.index, out);
-  base::put_varint(footer.level, out);
-  base::put_varint(footer.rows, out);
-  base::put_fixed(footer.time_min_ns, out);
-  base::put_fixed(footer.time_max_ns, out);
-  base::put_varint(footer.raw_bytes, out);
-  base::put_varint(footer.sources.size(), out);
-  for (const OffsetRange& source : footer.sources) put_source(source, out);
-  base::put_varint(footer.columns.size(), out);
-  for (const std::string& name : footer.columns) base::put_string(name, out);
-  base::put_varint(footer.row_groups.size(), out);
+  base::FieldWriter io{out};
+  io(footer.segment_id, footer.index, footer.level, footer.rows);
+  io.fixed(footer.time_min_ns, footer.time_max_ns);
+  io(footer.raw_bytes, footer.sources.size());
+  for (const OffsetRange& from : footer.sources)
+    io(from.partition, from.begin, from.end, from.rows);
+  io(footer.columns, footer.row_groups.size());
 }
 
 // The trailer up to its magic.
@@ -118,10 +103,7 @@ std::size_t put_description_page(std::span<const RowGroup> groups, std::string& 
   }
   const std::string page = sealed_description_page(descriptions);
   pages += page;
-  base::put_varint(count, head);
-  base::put_varint(chunks, head);
-  base::put_varint(data_bytes, head);
-  base::put_varint(page.size(), head);
+  base::FieldWriter{head}(count, chunks, data_bytes, page.size());
   return count;
 }
 
@@ -143,6 +125,15 @@ event::Value shifted_bound(event::Value bound, std::uint64_t ns) {
 const ColumnChunk* RowGroup::find(std::uint32_t column) const {
   const auto place = std::ranges::lower_bound(columns, column, {}, &ColumnChunk::column);
   return place != columns.end() && place->column == column ? &*place : nullptr;
+}
+
+std::vector<ByteRange> stored_ranges(const RowGroup& group) {
+  std::vector<ByteRange> ranges;
+  for (const ColumnChunk& chunk : group.columns) {
+    ranges.push_back(chunk.bytes);
+    if (chunk.body.size > 0) ranges.push_back(chunk.body);
+  }
+  return ranges;
 }
 
 std::optional<std::uint32_t> Footer::column_named(std::string_view name) const {

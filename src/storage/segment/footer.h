@@ -109,6 +109,9 @@ struct RowGroup {
   const ColumnChunk* find(std::uint32_t column) const;
 };
 
+// The heads and bodies of all chunks of a row group.
+std::vector<ByteRange> stored_ranges(const RowGroup& group);
+
 // The key index or the summary (section_writer.h).
 struct Section {
   ByteRange bytes;

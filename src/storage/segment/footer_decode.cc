@@ -49,9 +49,7 @@ class FooterDecoder {
     return 0;
   }
 
-  Result<> read_labels();
-  Result<> read_sources();
-  Result<> read_names();
+  Result<> read_facts();
   Result<ByteRange> read_range();
   Result<ColumnChunk> read_chunk(std::uint64_t rows, std::uint64_t origin_ns);
   Result<RowGroup> read_group(bool is_grouped);
@@ -68,7 +66,7 @@ class FooterDecoder {
   Footer& footer_;
 };
 
-Result<> FooterDecoder::read_labels() {
+Result<> FooterDecoder::read_facts() {
   footer_.segment_id = in_.string();
   footer_.index = in_.string();
   footer_.level = number();
@@ -77,26 +75,15 @@ Result<> FooterDecoder::read_labels() {
   footer_.time_max_ns = in_.fixed<std::int64_t>();
   footer_.raw_bytes = in_.varint();
   if (in_.failed()) return damaged("cut short");
-  return {};
-}
-
-Result<> FooterDecoder::read_sources() {
   const std::size_t sources = count(4);
   footer_.sources.reserve(sources);
   for (std::size_t i = 0; i < sources; ++i) {
-    OffsetRange source;
-    source.partition = number();
-    source.begin = in_.varint();
-    source.end = in_.varint();
-    source.rows = in_.varint();
+    const OffsetRange source{
+        .partition = number(), .begin = in_.varint(), .end = in_.varint(), .rows = in_.varint()};
     if (source.begin > source.end || source.rows > source.end - source.begin)
       return damaged("bad range of offsets");
     footer_.sources.push_back(source);
   }
-  return {};
-}
-
-Result<> FooterDecoder::read_names() {
   const std::size_t columns = count(1);
   footer_.columns.reserve(columns);
   for (std::size_t i = 0; i < columns; ++i) footer_.columns.emplace_back(in_.string());
@@ -236,9 +223,7 @@ Result<> FooterDecoder::check_stripes() const {
 }
 
 Result<> FooterDecoder::decode(bool is_grouped) {
-  TRY(read_labels());
-  TRY(read_sources());
-  TRY(read_names());
+  TRY(read_facts());
   const std::size_t groups = count(20);
   footer_.row_groups.reserve(groups);
   for (std::size_t i = 0; i < groups; ++i)
@@ -250,9 +235,7 @@ Result<> FooterDecoder::decode(bool is_grouped) {
 }
 
 Result<> FooterDecoder::decode_head() {
-  TRY(read_labels());
-  TRY(read_sources());
-  TRY(read_names());
+  TRY(read_facts());
   const std::size_t groups = count(3);
   footer_.row_groups.reserve(groups);
   for (std::size_t i = 0; i < groups; ++i) footer_.row_groups.push_back(TRY(read_outline()));

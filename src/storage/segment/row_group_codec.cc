@@ -93,21 +93,13 @@ class Searching {
     if (not_fetched_) return *not_fetched_;
     return std::move(*hits);
   }
-  bool has(std::string_view name) const { return chunk(name) != nullptr; }
 
  private:
-  const NamedChunk* chunk(std::string_view name) const {
-    const auto found = std::ranges::find(chunks_, name, &NamedChunk::name);
-    return found == chunks_.end() ? nullptr : &*found;
-  }
-
   Result<TextHits*> find(const std::string& name, const LiteralQuery& query, std::size_t depth) {
     if (const auto known = found_.find(name); known != found_.end()) return &known->second;
-    const NamedChunk* at = chunk(name);
-    if (at == nullptr) return corrupt("the column " + name + " is not there");
     if (depth > kDepthMax) return corrupt("columns refer to each other in a circle");
     if (base::must_stop()) return stopped_decoding();
-    const ChunkReader& reader = *TRY(opened(*at));
+    const ChunkReader& reader = *TRY(opened(name));
     std::vector<const TextHits*> siblings;
     for (const std::string& needed : TRY(reader.needs())) {
       siblings.push_back(TRY(find(needed, query, depth + 1)));
@@ -122,23 +114,18 @@ class Searching {
   }
 
   // Once for all literals: most of what it costs is the checksum.
-  Result<const ChunkReader*> opened(const NamedChunk& chunk) {
-    if (const auto known = readers_.find(chunk.name); known != readers_.end())
-      return &known->second;
-    ChunkReader reader = TRY(open_chunk(chunk, owner_));
-    if (rows_.value_or(reader.rows()) != reader.rows()) {
-      return corrupt("the chunks of a row group have different numbers of rows");
-    }
-    rows_ = reader.rows();
+  Result<const ChunkReader*> opened(const std::string& name) {
+    if (const auto known = readers_.find(name); known != readers_.end()) return &known->second;
+    ChunkReader reader = TRY(open_chunk(chunks_, name, owner_, rows_));
     if (stretch_.end > *rows_) return corrupt("a column has fewer rows than its group");
-    return &readers_.emplace(chunk.name, std::move(reader)).first->second;
+    return &readers_.emplace(name, std::move(reader)).first->second;
   }
 
   std::span<const NamedChunk> chunks_;
   const Column::Owner owner_;
   const Stretch stretch_;
   std::optional<std::size_t> rows_;
-  std::map<std::string_view, ChunkReader> readers_;
+  std::map<std::string, ChunkReader> readers_;
   std::map<std::string, TextHits> found_;
   std::optional<Error> not_fetched_;
 };
@@ -172,8 +159,30 @@ Result<> narrow_by_word(Searching& searching, const std::string& name, std::stri
   return {};
 }
 
-Result<EventBatch> decode(std::span<const NamedChunk> chunks, std::span<const std::string> wanted,
-                          const Column::Owner& owner, Wanted rows) {
+}  // namespace
+
+Result<ChunkReader> open_chunk(const NamedChunk& chunk, Column::Owner owner) {
+  const bool checked = chunk.mark != nullptr && chunk.mark->is_good();
+  Result<ChunkReader> reader =
+      ChunkReader::open(chunk.bytes, std::move(owner), checked, chunk.parsed, chunk.body);
+  if (reader && !checked && chunk.mark != nullptr) chunk.mark->set();
+  return reader;
+}
+
+Result<ChunkReader> open_chunk(std::span<const NamedChunk> chunks, const std::string& name,
+                               const Column::Owner& owner, std::optional<std::size_t>& rows) {
+  const auto chunk = std::ranges::find(chunks, name, &NamedChunk::name);
+  if (chunk == chunks.end()) return corrupt("the column " + name + " is not there");
+  ChunkReader reader = TRY(open_chunk(*chunk, owner));
+  if (rows.value_or(reader.rows()) != reader.rows())
+    return corrupt("the chunks of a row group have different numbers of rows");
+  rows = reader.rows();
+  return reader;
+}
+
+Result<EventBatch> decode_row_group(std::span<const NamedChunk> chunks,
+                                    std::span<const std::string> wanted, const Column::Owner& owner,
+                                    Wanted rows) {
   Decoding decoding(owner, rows);
   for (const NamedChunk& chunk : chunks) TRY(decoding.add(chunk));
   if (rows && !rows->empty()) LYNXDB_CHECK(rows->back() < decoding.stored_rows());
@@ -186,34 +195,12 @@ Result<EventBatch> decode(std::span<const NamedChunk> chunks, std::span<const st
   return batch;
 }
 
-}  // namespace
-
-Result<ChunkReader> open_chunk(const NamedChunk& chunk, Column::Owner owner) {
-  const bool checked = chunk.mark != nullptr && chunk.mark->is_good();
-  Result<ChunkReader> reader =
-      ChunkReader::open(chunk.bytes, std::move(owner), checked, chunk.parsed, chunk.body);
-  if (reader && !checked && chunk.mark != nullptr) chunk.mark->set();
-  return reader;
-}
-
-Result<EventBatch> decode_row_group(std::span<const NamedChunk> chunks,
-                                    std::span<const std::string> wanted,
-                                    const Column::Owner& owner) {
-  return decode(chunks, wanted, owner, std::nullopt);
-}
-
-Result<EventBatch> decode_row_group(std::span<const NamedChunk> chunks,
-                                    std::span<const std::string> wanted, const Column::Owner& owner,
-                                    std::span<const std::uint32_t> rows) {
-  return decode(chunks, wanted, owner, rows);
-}
-
 Result<std::vector<std::uint8_t>> literal_hits(
     std::span<const NamedChunk> chunks, const std::string& name,
     std::span<const std::string> literals, std::size_t begin, std::size_t end,
     const Column::Owner& owner, std::span<const std::uint32_t> only, base::LetterCase letter_case) {
   Searching searching(chunks, owner, {begin, end, only});
-  if (!searching.has(name)) return std::vector<std::uint8_t>();
+  if (!std::ranges::contains(chunks, name, &NamedChunk::name)) return std::vector<std::uint8_t>();
   const std::string first = literals.empty() ? std::string() : literals[0];
   TextHits left = TRY(searching.hits(name, LiteralQuery(first, letter_case)));
   for (std::size_t i = 1; i < literals.size() && left.any(); ++i) {

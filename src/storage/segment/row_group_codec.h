@@ -2,6 +2,7 @@
 // to which others, and in what order they must be read.
 #pragma once
 
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -27,17 +28,19 @@ struct NamedChunk {
 // Compares its checksum, unless its mark says that this was done. Errors: kCorruption.
 Result<ChunkReader> open_chunk(const NamedChunk& chunk, event::Column::Owner owner);
 
+// The same for the chunk `name`, which must be there. It must have `rows`, if that is known from
+// another chunk, and sets it.
+Result<ChunkReader> open_chunk(std::span<const NamedChunk> chunks, const std::string& name,
+                               const event::Column::Owner& owner, std::optional<std::size_t>& rows);
+
 // The columns `wanted`, in their order. `chunks` holds theirs and all that these need, directly or
 // not. With `rows` (each above the one before): only these.
 // A wanted name without a chunk is left out. Errors: kCorruption, also when chunks disagree about
 // the number of rows, need each other in a circle, or need one that is not there.
 Result<event::EventBatch> decode_row_group(std::span<const NamedChunk> chunks,
                                            std::span<const std::string> wanted,
-                                           const event::Column::Owner& owner);
-Result<event::EventBatch> decode_row_group(std::span<const NamedChunk> chunks,
-                                           std::span<const std::string> wanted,
                                            const event::Column::Owner& owner,
-                                           std::span<const std::uint32_t> rows);
+                                           std::optional<std::span<const std::uint32_t>> rows = {});
 
 // For each row of [begin, end) whether the text form of the column `name` holds every one of
 // `literals`: 0, kMayHold or kHolds (encoding/text_hits.h). Empty: none does,

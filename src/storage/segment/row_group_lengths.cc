@@ -32,12 +32,7 @@ class Measuring {
 
   Result<Opened*> open(const std::string& name) {
     if (const auto known = opened_.find(name); known != opened_.end()) return &known->second;
-    const auto chunk = std::ranges::find(chunks_, name, &NamedChunk::name);
-    if (chunk == chunks_.end()) return corrupt("the column " + name + " is not there");
-    const ChunkReader reader = TRY(open_chunk(*chunk, owner_));
-    if (rows_.value_or(reader.rows()) != reader.rows())
-      return corrupt("the chunks of a row group have different numbers of rows");
-    rows_ = reader.rows();
+    const ChunkReader reader = TRY(open_chunk(chunks_, name, owner_, rows_));
     Opened opened{TRY(reader.needs()), TRY(reader.stored_texts())};
     return &opened_.emplace(name, std::move(opened)).first->second;
   }

@@ -151,12 +151,7 @@ class StandInReader {
   };
 
   Result<Opened> open(const std::string& name) {
-    const auto chunk = std::ranges::find(chunks_, name, &NamedChunk::name);
-    if (chunk == chunks_.end()) return corrupt("the column " + name + " is not there");
-    const ChunkReader reader = TRY(open_chunk(*chunk, owner_));
-    if (rows_.value_or(reader.rows()) != reader.rows())
-      return corrupt("the chunks of a row group have different numbers of rows");
-    rows_ = reader.rows();
+    const ChunkReader reader = TRY(open_chunk(chunks_, name, owner_, rows_));
     return Opened{TRY(reader.needs()), TRY(reader.stored_texts())};
   }
 

@@ -197,13 +197,8 @@ class WindowedColumn final : private WindowSiblings {
 Result<WindowedColumn*> WindowedGroup::open(const std::string& name, std::size_t depth) {
   constexpr std::size_t kNestingMax = 64;
   if (const auto known = columns.find(name); known != columns.end()) return known->second.get();
-  const auto chunk = std::ranges::find(chunks, name, &NamedChunk::name);
-  if (chunk == chunks.end()) return corrupt("the column " + name + " is not there");
   if (depth > kNestingMax) return corrupt("columns refer to each other in a circle");
-  const ChunkReader reader = TRY(open_chunk(*chunk, owner));
-  if (rows.value_or(reader.rows()) != reader.rows())
-    return corrupt("the chunks of a row group have different numbers of rows");
-  rows = reader.rows();
+  const ChunkReader reader = TRY(open_chunk(chunks, name, owner, rows));
   if (wanted != nullptr && wanted->back() >= *rows)
     return corrupt("a column has fewer rows than its group");
   std::vector<WindowedColumn*> needs;

@@ -70,6 +70,18 @@ std::vector<const ColumnChunk*> chunks_for(const Footer& footer, const RowGroup&
   return chunks;
 }
 
+Error other_row_count() {
+  return {ErrorCode::kCorruption, "a column has another number of rows than its group"};
+}
+
+// Bytes that the source has lost look like damage, or like zeros, so its error comes first.
+template <typename T>
+Result<T> decoded_from(const ByteSource& source, std::size_t row_group, Result<T> decoded) {
+  TRY(source.check());
+  if (!decoded) return std::move(decoded).error().in(fmt::format("row group {}", row_group));
+  return decoded;
+}
+
 // The heads, then the bodies of those that have one.
 std::vector<ByteRange> ranges_of(std::span<const ColumnChunk* const> chunks, bool with_bodies) {
   std::vector<ByteRange> ranges;
@@ -165,8 +177,7 @@ Result<> SegmentReader::check_chunk(std::size_t row_group, const ColumnChunk& ch
   pages.offer(body);
   const ChunkReader reader = TRY(
       ChunkReader::open(head.view, nullptr, false, nullptr, pages.size() > 0 ? &pages : nullptr));
-  if (reader.rows() != group_at(row_group).rows)
-    return Error{ErrorCode::kCorruption, "a column has another number of rows than its group"};
+  if (reader.rows() != group_at(row_group).rows) return other_row_count();
   TRY(pages.read({0, pages.size()}));
   return {};
 }
@@ -179,11 +190,10 @@ Result<EventBatch> SegmentReader::decode(std::size_t row_group, const Chunks& ch
   Result<EventBatch> batch = rows != nullptr
                                  ? decode_row_group(chunks.named, fields, chunks.owner, *rows)
                                  : decode_row_group(chunks.named, fields, chunks.owner);
-  TRY(source_->check());
   if (batch && batch->rows() != (rows != nullptr ? rows->size() : group.rows))
-    batch = Error{ErrorCode::kCorruption, "a column has another number of rows than its group"};
-  if (!batch) return std::move(batch).error().in(fmt::format("row group {}", row_group));
-  if (batch->find(kLogOffset) == nullptr) return batch;
+    batch = other_row_count();
+  batch = decoded_from(*source_, row_group, std::move(batch));
+  if (!batch || batch->find(kLogOffset) == nullptr) return batch;
   // An offset can be unpacked only with all those before it.
   const ColumnPtr offsets = TRY(log_offsets(row_group));
   batch->set(kLogOffset, rows != nullptr ? event::take(offsets, *rows) : offsets);
@@ -195,10 +205,9 @@ Result<ColumnPtr> SegmentReader::log_offsets(std::size_t row_group) const {
   const bool uses_ids = !chunks_by_name(footer_, group_at(row_group), fields)[0]->needs.empty();
   if (uses_ids) fields.emplace_back(event::kId);
   const Chunks chunks = TRY(read_chunks(row_group, fields, nullptr, true));
-  Result<EventBatch> packed = decode_row_group(chunks.named, fields, chunks.owner);
-  TRY(source_->check());
-  if (!packed) return std::move(packed).error().in(fmt::format("row group {}", row_group));
-  return unpacked_log_offsets(*packed, uses_ids);
+  const EventBatch packed =
+      TRY(decoded_from(*source_, row_group, decode_row_group(chunks.named, fields, chunks.owner)));
+  return unpacked_log_offsets(packed, uses_ids);
 }
 
 Result<EventBatch> SegmentReader::read(std::size_t row_group, std::span<const std::string> fields,
@@ -230,33 +239,27 @@ Result<ColumnPtr> SegmentReader::read_windows(std::size_t row_group, const std::
   Result<ColumnPtr> column =
       automaton != nullptr ? decode_windows(chunks.named, field, *automaton, chunks.owner, rows)
                            : decode_blanks(chunks.named, field, chunks.owner);
-  TRY(source_->check());
   if (column && *column != nullptr &&
       (*column)->size() != (rows != nullptr ? rows->size() : group_at(row_group).rows))
-    column = Error{ErrorCode::kCorruption, "a column has another number of rows than its group"};
-  if (!column) return std::move(column).error().in(fmt::format("row group {}", row_group));
-  return column;
+    column = other_row_count();
+  return decoded_from(*source_, row_group, std::move(column));
 }
 
 Result<ColumnPtr> SegmentReader::read_stand_ins(std::size_t row_group, const std::string& field,
                                                 ParsedChunks* parsed) const {
   const Chunks chunks = TRY(read_chunks(row_group, std::span(&field, 1), parsed));
   Result<ColumnPtr> column = decode_stand_ins(chunks.named, field, chunks.owner);
-  TRY(source_->check());
   if (column && *column != nullptr && (*column)->size() != group_at(row_group).rows)
-    column = Error{ErrorCode::kCorruption, "a column has another number of rows than its group"};
-  if (!column) return std::move(column).error().in(fmt::format("row group {}", row_group));
-  return column;
+    column = other_row_count();
+  return decoded_from(*source_, row_group, std::move(column));
 }
 
 Result<event::NullBitmap> SegmentReader::null_texts(std::size_t row_group,
                                                     const std::string& field) const {
   const Chunks chunks = TRY(read_chunks(row_group, std::span(&field, 1)));
-  Result<event::NullBitmap> nulls =
-      decode_null_texts(chunks.named, field, group_at(row_group).rows, chunks.owner);
-  TRY(source_->check());
-  if (!nulls) return std::move(nulls).error().in(fmt::format("row group {}", row_group));
-  return nulls;
+  return decoded_from(
+      *source_, row_group,
+      decode_null_texts(chunks.named, field, group_at(row_group).rows, chunks.owner));
 }
 
 std::vector<std::string> SegmentReader::field_names(std::size_t row_group) const {
@@ -273,9 +276,7 @@ Result<std::vector<std::uint8_t>> SegmentReader::literal_hits(
   const Chunks chunks = TRY(read_chunks(row_group, std::span(&field, 1), parsed));
   auto hits = segment::literal_hits(chunks.named, field, literals, begin, end, chunks.owner, only,
                                     letter_case);
-  TRY(source_->check());
-  if (!hits) return std::move(hits).error().in(fmt::format("row group {}", row_group));
-  return hits;
+  return decoded_from(*source_, row_group, std::move(hits));
 }
 
 Result<std::optional<RowIds>> SegmentReader::rows_with_texts(std::size_t row_group,
@@ -287,14 +288,12 @@ Result<std::optional<RowIds>> SegmentReader::rows_with_texts(std::size_t row_gro
   if (chunk == chunks.named.end()) return std::optional(RowIds());
   const auto search = [&]() -> Result<std::optional<RowIds>> {
     const ChunkReader reader = TRY(open_chunk(*chunk, chunks.owner));
-    if (reader.rows() != group_at(row_group).rows)
-      return Error{ErrorCode::kCorruption, "a column has another number of rows than its group"};
+    if (reader.rows() != group_at(row_group).rows) return other_row_count();
     return search_dictionary(TRY(reader.stored_texts()), texts);
   };
   Result<std::optional<RowIds>> rows = search();
-  TRY(source_->check());
-  if (!rows) return std::move(rows).error().in(field).in(fmt::format("row group {}", row_group));
-  return rows;
+  if (!rows) rows = Error(rows.error()).in(field);
+  return decoded_from(*source_, row_group, std::move(rows));
 }
 
 }  // namespace lynxdb::segment

@@ -288,12 +288,7 @@ Result<> SegmentWriter::Impl::add_group(RowGroup group) {
 Result<> SegmentWriter::Impl::copy_parts(const SegmentReader& input, std::size_t row_group,
                                          RowGroup& group) {
   const Footer& from = input.footer();
-  std::vector<ByteRange> ranges;
-  for (const ColumnChunk& chunk : group.columns) {
-    ranges.push_back(chunk.bytes);
-    if (chunk.body.size > 0) ranges.push_back(chunk.body);
-  }
-  const std::vector<SharedBytes> parts = TRY(input.source()->read_many(ranges));
+  const std::vector<SharedBytes> parts = TRY(input.source()->read_many(stored_ranges(group)));
   auto part = parts.begin();
   for (ColumnChunk& chunk : group.columns) {
     const SharedBytes& head = *part++;

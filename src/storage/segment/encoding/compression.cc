@@ -6,26 +6,22 @@
 #include <cstring>
 #include <memory>
 
+#include "platform/base/c_ptr.h"
 #include "platform/base/check.h"
 #include "storage/segment/encoding/limits.h"
 
 namespace lynxdb::segment {
 namespace {
 
-struct FreeContext {
-  void operator()(ZSTD_CCtx* context) const { ZSTD_freeCCtx(context); }
-  void operator()(ZSTD_DCtx* context) const { ZSTD_freeDCtx(context); }
-};
-
 // A context is costly to make: one for each thread, kept.
 ZSTD_CCtx* compressor() {
-  thread_local const std::unique_ptr<ZSTD_CCtx, FreeContext> context(ZSTD_createCCtx());
+  thread_local const base::CPtr<ZSTD_CCtx, ZSTD_freeCCtx> context(ZSTD_createCCtx());
   LYNXDB_CHECK(context != nullptr);
   return context.get();
 }
 
 ZSTD_DCtx* decompressor() {
-  thread_local const std::unique_ptr<ZSTD_DCtx, FreeContext> context(ZSTD_createDCtx());
+  thread_local const base::CPtr<ZSTD_DCtx, ZSTD_freeDCtx> context(ZSTD_createDCtx());
   LYNXDB_CHECK(context != nullptr);
   return context.get();
 }

@@ -4,6 +4,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <ranges>
 #include <set>
 #include <span>
 #include <tuple>
@@ -42,9 +43,7 @@ std::vector<metadata::SegmentPart> joined_parts(const std::vector<metadata::Segm
                std::max(offsets.end, part.offsets.end)};
     joined->second.rows += part.rows;
   }
-  std::vector<metadata::SegmentPart> list;
-  for (const auto& [partition, part] : parts) list.push_back(part);
-  return list;
+  return parts | std::views::values | std::ranges::to<std::vector>();
 }
 
 // Files keep all their parts, even when their entries are summarized.

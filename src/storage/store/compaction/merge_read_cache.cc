@@ -152,15 +152,6 @@ class MergeReadCache::Source final : public PlannedSource {
   std::map<std::uint64_t, Planned> planned_ GUARDED_BY(mutex_);  // By the end of each range.
 };
 
-std::vector<segment::ByteRange> stored_ranges(const segment::RowGroup& group) {
-  std::vector<segment::ByteRange> ranges;
-  for (const segment::ColumnChunk& chunk : group.columns) {
-    ranges.push_back(chunk.bytes);
-    if (chunk.body.size > 0) ranges.push_back(chunk.body);
-  }
-  return ranges;
-}
-
 std::vector<ReadPlan> merge_read_plans(const segment::Footer& footer) {
   constexpr std::uint64_t kStepBytes = 1U << 20U;
   std::vector<ReadPlan> plans(1);

@@ -15,8 +15,6 @@ namespace lynxdb::storage {
 // The ranges that each step of some work reads, such as those of each row group, in order.
 using ReadPlan = std::vector<std::vector<segment::ByteRange>>;
 
-// The heads and bodies of all chunks of a row group.
-std::vector<segment::ByteRange> stored_ranges(const segment::RowGroup& group);
 // Of a merge: all row groups, and each section from front to back.
 std::vector<ReadPlan> merge_read_plans(const segment::Footer& footer);
 

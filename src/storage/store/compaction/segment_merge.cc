@@ -197,7 +197,8 @@ class Merge {
     for (const std::uint32_t id : ids) rows.push_back({(*piece)->times[id], 0, id});
     const event::EventBatch* const events = &(*piece)->events;
     return gains_[layer.input] =
-               !split_for_merge({&events, 1}, rows, grouping_.by, rows.size()).empty();
+               !split_into_streams({&events, 1}, rows, grouping_.by, rows.size(), ShapeAsKey::kYes)
+                    .empty();
   }
 
   // Small layers have small streams, and gain from being grouped again with their neighbours,
@@ -311,7 +312,7 @@ class Merge {
   }
 
   std::vector<StreamRows> streams() const {
-    return split_for_merge(batches(), rows_, grouping_.by, row_group_rows_);
+    return split_into_streams(batches(), rows_, grouping_.by, row_group_rows_, ShapeAsKey::kYes);
   }
 
   Result<> cut() {

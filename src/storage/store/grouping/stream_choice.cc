@@ -50,27 +50,16 @@ double name_weight(std::string_view field) {
 }
 
 // A field's value, or the row's set of fields where it has none; or only that set; or the shape.
-class StreamKey {
- public:
-  static StreamKey of_schema(RowKeys& keys) { return {keys, std::nullopt, false}; }
-  static StreamKey of_shape(RowKeys& keys) { return {keys, std::nullopt, true}; }
-  static StreamKey of_field(RowKeys& keys, std::string_view name) {
-    return {keys, keys.field(name), false};
-  }
+struct StreamKey {
+  RowKeys* keys;
+  std::optional<RowKeys::Field> field{};
+  bool is_shape = false;
 
   std::uint64_t operator()(const RowRef& row) {
-    if (is_shape_) return keys_->shape(row);
-    const std::uint64_t hash = field_ ? field_->hash(row) : 0;
-    return hash != 0 ? hash : keys_->schema(row);
+    if (is_shape) return keys->shape(row);
+    const std::uint64_t hash = field ? field->hash(row) : 0;
+    return hash != 0 ? hash : keys->schema(row);
   }
-
- private:
-  StreamKey(RowKeys& keys, std::optional<RowKeys::Field> field, bool is_shape)
-      : keys_(&keys), field_(std::move(field)), is_shape_(is_shape) {}
-
-  RowKeys* keys_;
-  std::optional<RowKeys::Field> field_;
-  bool is_shape_;
 };
 
 struct StreamCandidate {
@@ -115,13 +104,8 @@ class StreamChooser {
         learned_rows_(sample_.size() * 2 / 3),
         sample_rows_min_((rows_min * learned_rows_ + rows.size() - 1) / rows.size()),
         labels_(keys.survey(std::span(sample_).first(kSurveyRows))) {
-    std::vector<std::string> others;
-    std::erase_if(labels_, [&](const std::string& name) {
-      if (name_weight(name) > kOtherNameWeight) return false;
-      others.push_back(name);
-      return true;
-    });
-    labels_.insert(labels_.end(), others.begin(), others.end());
+    std::ranges::stable_partition(
+        labels_, [](const auto& name) { return name_weight(name) > kOtherNameWeight; });
     labels_.resize(std::min(labels_.size(), kLabelsMax));
     RowKeys::Field raw = keys.field(event::kRaw);
     for (const RowRef& row : sample_) {
@@ -220,16 +204,16 @@ bool StreamChooser::splits_ids() {
 StreamNumbers StreamChooser::choose(ShapeAsKey shape) {
   const std::size_t shapes = common_shapes();
   if (shapes < kFewShapes) return {};
-  consider(StreamKey::of_schema(keys_), 1, kManyKeyValues);
+  consider({&keys_}, 1, kManyKeyValues);
   for (const std::string& name : labels_) {
     if (const double weight = name_weight(name); weight > kOtherNameWeight)
-      consider(StreamKey::of_field(keys_, name), weight, kManyKeyValues);
+      consider({&keys_, keys_.field(name)}, weight, kManyKeyValues);
     else if (weight > 0 && shapes >= kManyShapes)
-      consider(StreamKey::of_field(keys_, name), weight, 2 * kStreamsMax);
+      consider({&keys_, keys_.field(name)}, weight, 2 * kStreamsMax);
   }
   const bool is_of_origins = best_.has_value();
   if (!best_ && shape == ShapeAsKey::kYes && shapes >= kVeryManyShapes)
-    consider(StreamKey::of_shape(keys_), 1, kManyKeyValues);
+    consider({.keys = &keys_, .is_shape = true}, 1, kManyKeyValues);
   // Many shapes of different programs gain more than any id can lose.
   if (!best_ || ((!is_of_origins || shapes < kManyShapes) && splits_ids())) return {};
   StreamNumbers streams(rows_.size());

@@ -88,19 +88,6 @@ std::vector<StreamRows> distribute(std::span<const RowRef> rows, const StreamNum
   return groups;
 }
 
-std::vector<StreamRows> split_rows(RowKeys::Batches batches, std::span<const RowRef> rows,
-                                   const Grouping& grouping, std::size_t row_group_rows,
-                                   ShapeAsKey shape) {
-  const std::size_t rows_min = stream_rows_min(rows.size(), row_group_rows);
-  if (!grouping.is_on || rows.size() < 2 * rows_min) return {};
-  RowKeys keys(batches);
-  const StreamNumbers numbers = grouping.fields.empty()
-                                    ? choose_streams(keys, rows, rows_min, shape)
-                                    : streams_by_fields(keys, rows, grouping.fields, rows_min);
-  if (numbers.empty()) return {};
-  return distribute(rows, numbers, row_group_rows);
-}
-
 }  // namespace
 
 Grouping grouping_of(const StoreOptions& options, const metadata::State& state,
@@ -110,14 +97,15 @@ Grouping grouping_of(const StoreOptions& options, const metadata::State& state,
 
 std::vector<StreamRows> split_into_streams(std::span<const event::EventBatch* const> batches,
                                            std::span<const RowRef> rows, const Grouping& grouping,
-                                           std::size_t row_group_rows) {
-  return split_rows(batches, rows, grouping, row_group_rows, ShapeAsKey::kNo);
-}
-
-std::vector<StreamRows> split_for_merge(std::span<const event::EventBatch* const> batches,
-                                        std::span<const RowRef> rows, const Grouping& grouping,
-                                        std::size_t row_group_rows) {
-  return split_rows(batches, rows, grouping, row_group_rows, ShapeAsKey::kYes);
+                                           std::size_t row_group_rows, ShapeAsKey shape) {
+  const std::size_t rows_min = stream_rows_min(rows.size(), row_group_rows);
+  if (!grouping.is_on || rows.size() < 2 * rows_min) return {};
+  RowKeys keys(batches);
+  const StreamNumbers numbers = grouping.fields.empty()
+                                    ? choose_streams(keys, rows, rows_min, shape)
+                                    : streams_by_fields(keys, rows, grouping.fields, rows_min);
+  if (numbers.empty()) return {};
+  return distribute(rows, numbers, row_group_rows);
 }
 
 StreamRows take_newest(std::span<const event::EventBatch* const> batches,

@@ -10,6 +10,7 @@
 
 #include "consensus/metadata/state.h"
 #include "data/event/event_batch.h"
+#include "storage/store/grouping/stream_choice.h"
 #include "storage/store/options.h"
 #include "storage/store/row_order.h"
 
@@ -30,15 +31,12 @@ struct StreamRows {
 };
 
 // `rows` are in the order in which queries return them. Empty if they should stay together.
+// A merge also groups by message shape alone. Encoding the result takes nearly twice as long as
+// encoding the rows together, which is too much for a flush.
 std::vector<StreamRows> split_into_streams(std::span<const event::EventBatch* const> batches,
                                            std::span<const RowRef> rows, const Grouping& grouping,
-                                           std::size_t row_group_rows);
-
-// The same for a merge, which also groups by message shape alone. Encoding the result takes nearly
-// twice as long as encoding the rows together, which is too much for a flush.
-std::vector<StreamRows> split_for_merge(std::span<const event::EventBatch* const> batches,
-                                        std::span<const RowRef> rows, const Grouping& grouping,
-                                        std::size_t row_group_rows);
+                                           std::size_t row_group_rows,
+                                           ShapeAsKey shape = ShapeAsKey::kNo);
 
 // Moves the newest rows of a segment's first stripe out of their streams. They are to be stored
 // before it, as a row group of their own, so that `head` need not open every stream. None are

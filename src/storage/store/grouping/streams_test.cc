@@ -57,9 +57,9 @@ class MixedEvents {
   }
 
   std::vector<StreamRows> split(const Grouping& grouping = {},
-                                decltype(split_for_merge)* how = split_for_merge) const {
+                                ShapeAsKey shape = ShapeAsKey::kYes) const {
     const event::EventBatch* const batch = &batch_;
-    return how({&batch, 1}, rows_, grouping, 8192);
+    return split_into_streams({&batch, 1}, rows_, grouping, 8192, shape);
   }
 
   // The share of rows that are of their row group's commonest program.
@@ -113,7 +113,7 @@ TEST(Streams, SeparateEventsWithDifferentFields) {
 TEST(Streams, MergesFallBackOnShapesWhenThereAreMany) {
   const auto none = [](std::size_t, std::size_t) { return Labels(); };
   EXPECT_GT(MixedEvents(10, 60, none).split().size(), 8U);
-  EXPECT_TRUE(MixedEvents(10, 60, none).split({}, split_into_streams).empty());
+  EXPECT_TRUE(MixedEvents(10, 60, none).split({}, ShapeAsKey::kNo).empty());
   EXPECT_TRUE(MixedEvents(10, 10, none).split().empty());
 }
 

@@ -1,12 +1,12 @@
 #include "storage/store/wal/wal_files.h"
 
 #include <algorithm>
-#include <charconv>
 #include <span>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "platform/base/numbers.h"
 #include "platform/base/rare_path.h"
 #include "storage/store/wal/shared_record.h"
 #include "storage/store/wal/sync_mark.h"
@@ -34,10 +34,7 @@ Result<std::vector<std::string>> wal_names(io::FileSystem& files, const std::str
 
 // Of the first record of a file.
 std::uint64_t number_in(std::string_view name) {
-  name.remove_prefix(kPrefix.size());
-  std::uint64_t number = 0;
-  std::from_chars(name.data(), name.data() + name.size(), number);
-  return number;
+  return base::to_number<std::uint64_t>(name.substr(kPrefix.size())).value_or(0);
 }
 
 metadata::OffsetRange offsets_of(const WalRecord& record) {
@@ -133,11 +130,7 @@ class Replay {
 
   Result<> read_file(const std::string& path, std::span<const std::string> later) {
     auto reader = io::RecordLogReader::open(files_, path, io::LogKind::kWal);
-    if (!reader) {
-      TRY(refuse(reader.error()));
-      cut_ = true;
-      return set_aside(path);
-    }
+    if (!reader) return cut_before(path, reader.error());
     if (reader->is_unfinished()) return files_.remove(path);
     const bool is_empty = reader->end().offset_bytes + reader->torn_bytes() <= io::kLogHeaderBytes;
     const std::uint64_t began_at = reader->first_sequence() + (ends_torn_ ? 0 : 1);
@@ -146,11 +139,9 @@ class Replay {
     const bool is_gap = !result_.files.empty() && reader->first_sequence() != result_.next_sequence;
     if (is_gap) result_.before_gap = result_.files.back().number;
     if (is_gap && visitor_.gap) {
-      if (!visitor_.gap()) {
-        TRY(refuse({ErrorCode::kCorruption, path + ": the records before it are missing"}));
-        cut_ = true;
-        return set_aside(path);
-      }
+      if (!visitor_.gap())
+        return cut_before(path,
+                          {ErrorCode::kCorruption, path + ": the records before it are missing"});
       result_.index.clear();
     }
     WalFile file{path, reader->first_sequence(), 0};
@@ -169,9 +160,7 @@ class Replay {
         // Slices that the visitor has taken cannot be cut off again.
         if (!is_first || result_.files.empty() || is_partly_visited_) return error;
         // The file does not go on where those before it end.
-        TRY(refuse(std::move(error)));
-        cut_ = true;
-        return set_aside(path);
+        return cut_before(path, std::move(error));
       }
     }
     ends_torn_ = reader->torn_bytes() > 0;
@@ -232,6 +221,12 @@ class Replay {
     base::reached<"log: cut at damage">();
     log_(Severity::kError, "accepted, as asked: " + error.message);
     return {};
+  }
+
+  Result<> cut_before(const std::string& path, Error damage) {
+    TRY(refuse(std::move(damage)));
+    cut_ = true;
+    return set_aside(path);
   }
 
   Result<> set_aside(const std::string& path) {

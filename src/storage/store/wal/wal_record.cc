@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "platform/base/check.h"
+#include "platform/base/field_codec.h"
 
 namespace lynxdb::storage {
 namespace {
@@ -23,37 +24,15 @@ metadata::PartitionId take_partition(base::ByteReader& in) {
   return metadata::PartitionId(in.fixed<std::uint32_t>());
 }
 
-Result<WalRecord> decode_epoch_began(base::ByteReader in) {
-  WalEpochBegan record;
-  record.partition = take_partition(in);
-  record.leader_epoch = in.fixed<std::uint32_t>();
-  record.start = in.fixed<std::uint64_t>();
-  if (in.failed() || in.remaining() != 0) return impossible("beginning of an epoch");
-  return WalRecord(record);
+Result<WalRecord> whole_record(const base::ByteReader& in, WalRecord record,
+                               std::string_view what) {
+  if (in.failed() || in.remaining() != 0) return impossible(what);
+  return record;
 }
 
-Result<WalRecord> decode_truncated(base::ByteReader in) {
-  WalTruncated record;
-  record.partition = take_partition(in);
-  record.end = in.fixed<std::uint64_t>();
-  if (in.failed() || in.remaining() != 0) return impossible("truncation");
-  return WalRecord(record);
-}
-
-Result<WalRecord> decode_reset(base::ByteReader in) {
-  WalReset record;
-  record.partition = take_partition(in);
-  record.start = in.fixed<std::uint64_t>();
-  record.epochs = take_epochs(in);
-  record.dedup = in.take(in.remaining());
-  if (in.failed()) return impossible("reset");
-  return WalRecord(std::move(record));
-}
-
-Result<WalRecord> decode_removed(base::ByteReader in) {
-  const WalRemoved record{take_partition(in)};
-  if (in.failed() || in.remaining() != 0) return impossible("removal");
-  return WalRecord(record);
+void fixed_head_fields(auto& io, base::MaybeConst<WalBatch> auto& batch) {
+  io.fixed(batch.leader_epoch, batch.base_offset, batch.count, batch.part, batch.content_crc,
+           batch.appended_ns);
 }
 
 std::uint8_t put(const WalBatch& batch, std::string& out) {
@@ -63,21 +42,17 @@ std::uint8_t put(const WalBatch& batch, std::string& out) {
 }
 
 std::uint8_t put(const WalEpochBegan& record, std::string& out) {
-  base::put_fixed(record.partition.value(), out);
-  base::put_fixed(record.leader_epoch, out);
-  base::put_fixed(record.start, out);
+  base::FieldWriter{out}.fixed(record.partition.value(), record.leader_epoch, record.start);
   return kEpochBeganRecord;
 }
 
 std::uint8_t put(const WalTruncated& record, std::string& out) {
-  base::put_fixed(record.partition.value(), out);
-  base::put_fixed(record.end, out);
+  base::FieldWriter{out}.fixed(record.partition.value(), record.end);
   return kTruncatedRecord;
 }
 
 std::uint8_t put(const WalReset& record, std::string& out) {
-  base::put_fixed(record.partition.value(), out);
-  base::put_fixed(record.start, out);
+  base::FieldWriter{out}.fixed(record.partition.value(), record.start);
   put_epochs(record.epochs, out);
   out += record.dedup;
   return kResetRecord;
@@ -91,19 +66,11 @@ std::uint8_t put(const WalRemoved& record, std::string& out) {
 }  // namespace
 
 void encode_head(const WalBatch& batch, std::string& out) {
-  base::put_fixed(batch.partition.value(), out);
-  base::put_fixed(batch.leader_epoch, out);
-  base::put_fixed(batch.base_offset, out);
-  base::put_fixed(batch.count, out);
-  base::put_fixed(batch.part, out);
-  base::put_fixed(batch.content_crc, out);
-  base::put_fixed(batch.appended_ns, out);
-  base::put_string(batch.batch_id, out);
-  base::put_varint(batch.event_keys.size(), out);
-  for (const DedupKey& key : batch.event_keys) {
-    base::put_fixed(key.high, out);
-    base::put_fixed(key.low, out);
-  }
+  base::FieldWriter io{out};
+  io.fixed(batch.partition.value());
+  fixed_head_fields(io, batch);
+  io(batch.batch_id, batch.event_keys.size());
+  for (const DedupKey& key : batch.event_keys) io.fixed(key.high, key.low);
 }
 
 void put_place(metadata::LeaderEpoch epoch, metadata::Offset base_offset, std::string& batch) {
@@ -118,10 +85,8 @@ std::uint8_t encode(const WalRecord& record, std::string& out) {
 
 void put_epochs(const std::vector<replication::EpochStart>& epochs, std::string& out) {
   base::put_varint(epochs.size(), out);
-  for (const replication::EpochStart& epoch : epochs) {
-    base::put_fixed(epoch.epoch, out);
-    base::put_fixed(epoch.start, out);
-  }
+  for (const replication::EpochStart& epoch : epochs)
+    base::FieldWriter{out}.fixed(epoch.epoch, epoch.start);
 }
 
 std::vector<replication::EpochStart> take_epochs(base::ByteReader& in) {
@@ -129,9 +94,7 @@ std::vector<replication::EpochStart> take_epochs(base::ByteReader& in) {
   const std::uint64_t count = in.varint();
   if (count > in.remaining() / (sizeof(std::uint32_t) + sizeof(std::uint64_t))) in.fail();
   for (std::uint64_t i = 0; i < count && !in.failed(); ++i) {
-    replication::EpochStart epoch;
-    epoch.epoch = in.fixed<std::uint32_t>();
-    epoch.start = in.fixed<std::uint64_t>();
+    const replication::EpochStart epoch{in.fixed<std::uint32_t>(), in.fixed<std::uint64_t>()};
     const bool ascends =
         epochs.empty() || (epoch.epoch > epochs.back().epoch && epoch.start > epochs.back().start);
     if (epoch.epoch == 0 || !ascends) in.fail();
@@ -144,21 +107,14 @@ Result<WalBatch> decode_wal_batch(std::string_view bytes) {
   base::ByteReader in(bytes);
   WalBatch batch;
   batch.partition = take_partition(in);
-  batch.leader_epoch = in.fixed<std::uint32_t>();
-  batch.base_offset = in.fixed<std::uint64_t>();
-  batch.count = in.fixed<std::uint32_t>();
-  batch.part = in.fixed<std::uint32_t>();
-  batch.content_crc = in.fixed<std::uint32_t>();
-  batch.appended_ns = in.fixed<std::int64_t>();
+  base::FieldReader io{in};
+  fixed_head_fields(io, batch);
   batch.batch_id = in.string();
   const std::uint64_t keys = in.varint();
   if (keys > in.remaining() / sizeof(DedupKey)) in.fail();
-  for (std::uint64_t i = 0; i < keys && !in.failed(); ++i) {
-    DedupKey key;
-    key.high = in.fixed<std::uint64_t>();
-    key.low = in.fixed<std::uint64_t>();
-    batch.event_keys.push_back(key);
-  }
+  for (std::uint64_t i = 0; i < keys && !in.failed(); ++i)
+    batch.event_keys.push_back(
+        {.high = in.fixed<std::uint64_t>(), .low = in.fixed<std::uint64_t>()});
   batch.payload = in.take(in.remaining());
   const bool possible =
       batch.count > 0 &&
@@ -168,17 +124,23 @@ Result<WalBatch> decode_wal_batch(std::string_view bytes) {
 }
 
 Result<WalRecord> decode_wal_record(std::uint8_t type, std::string_view bytes) {
+  if (type == kBatchRecord) return WalRecord(TRY(decode_wal_batch(bytes)));
+  base::ByteReader in(bytes);
+  const metadata::PartitionId partition = take_partition(in);
   switch (type) {
-    case kBatchRecord:
-      return WalRecord(TRY(decode_wal_batch(bytes)));
     case kEpochBeganRecord:
-      return decode_epoch_began(base::ByteReader(bytes));
+      return whole_record(
+          in, WalEpochBegan{partition, in.fixed<std::uint32_t>(), in.fixed<std::uint64_t>()},
+          "beginning of an epoch");
     case kTruncatedRecord:
-      return decode_truncated(base::ByteReader(bytes));
+      return whole_record(in, WalTruncated{partition, in.fixed<std::uint64_t>()}, "truncation");
     case kResetRecord:
-      return decode_reset(base::ByteReader(bytes));
+      return whole_record(
+          in,
+          WalReset{partition, in.fixed<std::uint64_t>(), take_epochs(in), in.take(in.remaining())},
+          "reset");
     case kRemovedRecord:
-      return decode_removed(base::ByteReader(bytes));
+      return whole_record(in, WalRemoved{partition}, "removal");
     default:
       return Error{ErrorCode::kCorruption, fmt::format("unknown type of record {}", type)};
   }
