@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "platform/base/check.h"
 #include "platform/base/runtime.h"
 #include "storage/store/manifest/lineage.h"
 
@@ -29,6 +30,7 @@ void FlushWorker::run(Task task) {
   const Result<> done = task == Task::kFlush ? store_.flush_now() : store_.mirror_now();
   const bool is_mirrored = done && task == Task::kMirror && maintains_manifest_();
   const base::MutexLock lock(mutex_);
+  LYNXDB_CHECK(is_busy_);
   if (is_mirrored) progress_.mirrored = version;
   progress_.problem = done ? "" : done.error().message;
   if (!done) retry_at_ = base::steady_now() + std::chrono::seconds(1);

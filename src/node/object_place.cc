@@ -7,7 +7,6 @@
 #include <fmt/format.h>
 
 #include "consensus/metadata/live_objects.h"
-#include "node/storage_options.h"
 #include "platform/io/whole_file.h"
 #include "storage/backup/manifest.h"
 

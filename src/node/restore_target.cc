@@ -1,5 +1,6 @@
 #include "node/restore_target.h"
 
+#include "node/cluster/cluster_settings.h"
 #include "node/storage_options.h"
 #include "platform/io/local_object_store.h"
 #include "storage/store/manifest/manifest.h"
@@ -23,8 +24,7 @@ Result<> check_never_started(const config::ServerConfig& config, const Environme
           "cannot tell whether a server has used " + config.data_dir + ": " + found.error().message,
           "make data_dir accessible, or run the restore as the server's user"};
   }
-  for (const config::Address& seed : config.cluster.seeds) {
-    const std::string address = config::address_text(seed);
+  for (const std::string& address : seed_addresses(config)) {
     if (environment.network.probe(address, std::chrono::seconds(1)) !=
         cluster::PortState::kListening)
       continue;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <algorithm>
+#include <functional>
 
 #include "services/indexes/retention_manager.h"
 #include "storage/store/store.h"
@@ -12,15 +13,7 @@ namespace lynxdb::node {
 inline void use_retention(storage::StoreOptions& options, indexes::RetentionManager& manager) {
   options.current_retention = [&manager] { return manager.policy(); };
   options.current_time = [&manager] { return manager.now(); };
-  options.on_deletion = [&manager](const storage::Deletion& deletion) {
-    manager.note_deletion({.index = deletion.index,
-                           .reason = deletion.reason,
-                           .events = deletion.events,
-                           .bytes = deletion.bytes,
-                           .first_ns = deletion.first_ns,
-                           .last_ns = deletion.last_ns},
-                          deletion.segments);
-  };
+  options.on_deletion = std::bind_front(&indexes::RetentionManager::note_deletion, &manager);
 }
 
 // Call before the store accepts events. It must outlive the manager's stop().

@@ -8,7 +8,6 @@
 
 #include "cluster/etcd/etcd_client.h"
 #include "cluster/etcd/etcd_member.h"
-#include "cluster/membership/forming.h"
 #include "cluster/membership/waiting.h"
 #include "platform/base/check.h"
 #include "platform/base/random_id.h"

@@ -1,5 +1,4 @@
 #include <algorithm>
-#include <set>
 #include <utility>
 
 #include "consensus/metadata/apply_cluster.h"
@@ -106,14 +105,8 @@ Result<> change(State& state, const RestoreCluster& command) {
 
 // What CommitFlush says of one partition is what is so.
 Result<> advance_partition(State& state, const CommitFlush::Advance& advance) {
-  PartitionState* const found = state.partitions.edit(advance.partition);
-  if (found == nullptr) return conflict(name_of(advance.partition) + " is unknown");
-  PartitionState& partition = *found;
-  if (partition.leader_epoch != advance.leader_epoch) {
-    return conflict(name_of(advance.partition) + " has leader epoch " +
-                    std::to_string(partition.leader_epoch) + ", not " +
-                    std::to_string(advance.leader_epoch));
-  }
+  PartitionState& partition = *TRY(partition_of(state, advance.partition));
+  TRY(expect_leader_epoch(advance.partition, partition, advance.leader_epoch));
   if (partition.flushed_offset != advance.expected_offset) {
     return conflict(name_of(advance.partition) + " is flushed to " +
                     std::to_string(partition.flushed_offset) + ", not " +

@@ -33,4 +33,7 @@ inline std::string name_of(PartitionId partition) {
   return "partition " + std::to_string(partition.value());
 }
 
+Result<PartitionState*> partition_of(State& state, PartitionId id);
+Result<> expect_leader_epoch(PartitionId id, const PartitionState& partition, LeaderEpoch epoch);
+
 }  // namespace lynxdb::metadata

@@ -7,22 +7,6 @@
 namespace lynxdb::metadata {
 namespace {
 
-bool is_in(const std::vector<NodeId>& nodes, NodeId node) {
-  return std::find(nodes.begin(), nodes.end(), node) != nodes.end();
-}
-
-Result<PartitionState*> partition_of(State& state, PartitionId id) {
-  PartitionState* const found = state.partitions.edit(id);
-  if (found == nullptr) return conflict(name_of(id) + " is unknown");
-  return found;
-}
-
-Result<> expect_leader_epoch(PartitionId id, const PartitionState& partition, LeaderEpoch epoch) {
-  if (partition.leader_epoch == epoch) return {};
-  return conflict(name_of(id) + " has leader epoch " + std::to_string(partition.leader_epoch) +
-                  ", not " + std::to_string(epoch));
-}
-
 Result<> expect_partition_epoch(PartitionId id, const PartitionState& partition,
                                 std::uint32_t epoch) {
   if (partition.partition_epoch == epoch) return {};
@@ -74,7 +58,8 @@ Result<> hold_election(State& state, const ElectLeaders::Election& election) {
   TRY(expect_live(state, election.leader));
   if (state.nodes.at(election.leader).epoch != election.node_epoch)
     return conflict("the node has restarted since it reported its log");
-  if (!is_in(copies.replicas, election.leader)) return conflict("the node is not a replica");
+  if (!std::ranges::contains(copies.replicas, election.leader))
+    return conflict("the node is not a replica");
   set_leader(*partition, election.leader);
   copies.isr = {election.leader};
   copies.elr.clear();
@@ -84,7 +69,8 @@ Result<> hold_election(State& state, const ElectLeaders::Election& election) {
   const LogFork fork{partition->leader_epoch, std::max(election.log_end, partition->flushed_offset),
                      election.accepts_loss || election.suspects_loss, election.epochs};
   for (const NodeId node : copies.replicas) {
-    const bool is_covered = !election.accepts_loss && is_in(election.compared, node);
+    const bool is_covered =
+        !election.accepts_loss && std::ranges::contains(election.compared, node);
     if (node == election.leader || is_covered) continue;
     std::erase(copies.restarted, node);
     add_fork(copies, node, fork);
@@ -93,6 +79,18 @@ Result<> hold_election(State& state, const ElectLeaders::Election& election) {
 }
 
 }  // namespace
+
+Result<PartitionState*> partition_of(State& state, PartitionId id) {
+  PartitionState* const found = state.partitions.edit(id);
+  if (found == nullptr) return conflict(name_of(id) + " is unknown");
+  return found;
+}
+
+Result<> expect_leader_epoch(PartitionId id, const PartitionState& partition, LeaderEpoch epoch) {
+  if (partition.leader_epoch == epoch) return {};
+  return conflict(name_of(id) + " has leader epoch " + std::to_string(partition.leader_epoch) +
+                  ", not " + std::to_string(epoch));
+}
 
 Result<> change(State& state, const ChangeIsr& command) {
   PartitionState* partition = TRY(partition_of(state, command.partition));
@@ -105,12 +103,13 @@ Result<> change(State& state, const ChangeIsr& command) {
     TRY(expect_live(state, member.node));
     if (state.nodes.at(member.node).epoch != member.epoch)
       return conflict("node " + state.nodes.at(member.node).name + " was registered anew");
-    if (!is_in(copies.replicas, member.node))
+    if (!std::ranges::contains(copies.replicas, member.node))
       return conflict("node " + state.nodes.at(member.node).name + " is not a replica");
-    if (is_in(isr, member.node)) return conflict("a node is named twice");
+    if (std::ranges::contains(isr, member.node)) return conflict("a node is named twice");
     isr.push_back(member.node);
   }
-  if (!is_in(isr, *copies.leader)) return conflict("the leader would not be in sync with itself");
+  if (!std::ranges::contains(isr, *copies.leader))
+    return conflict("the leader would not be in sync with itself");
   set_isr(state, *partition, std::move(isr));
   return {};
 }
@@ -135,12 +134,14 @@ Result<> change(State& state, const AssignReplicas& command) {
     return {};
   }
   // Its lease may last, and what the others commit without it would be missing in its answers.
-  if (copies.leader && !is_in(copies.replicas, *copies.leader))
+  if (copies.leader && !std::ranges::contains(copies.replicas, *copies.leader))
     return conflict(name_of(command.partition) + " is led by a node that would have no replica");
   // Nobody may be left with fewer complete copies than events are committed with, unless there were
   // fewer before.
   const std::size_t before = complete_replicas(copies);
-  const auto is_dropped = [&](NodeId node) { return !is_in(copies.replicas, node); };
+  const auto is_dropped = [&](NodeId node) {
+    return !std::ranges::contains(copies.replicas, node);
+  };
   std::erase_if(copies.isr, is_dropped);
   std::erase_if(copies.elr, is_dropped);
   std::erase_if(copies.restarted, is_dropped);
@@ -154,7 +155,7 @@ Result<> change(State& state, const AssignReplicas& command) {
 Result<> change(State& state, const MoveLeader& command) {
   PartitionState* partition = TRY(partition_of(state, command.partition));
   TRY(expect_leader_epoch(command.partition, *partition, command.leader_epoch));
-  if (!is_in(partition->copies.isr, command.to))
+  if (!std::ranges::contains(partition->copies.isr, command.to))
     return conflict("only a node of the ISR can lead " + name_of(command.partition));
   if (partition->copies.leader == command.to)
     return conflict("it leads " + name_of(command.partition) + " already");
@@ -168,7 +169,8 @@ Result<> change(State& state, const AcceptLoss& command) {
   Replication& copies = partition->copies;
   if (copies.leader) return conflict(name_of(command.partition) + " has a leader");
   TRY(expect_live(state, command.leader));
-  if (!is_in(copies.replicas, command.leader)) return conflict("the node is not a replica");
+  if (!std::ranges::contains(copies.replicas, command.leader))
+    return conflict("the node is not a replica");
   copies.isr = {command.leader};
   copies.elr.clear();
   copies.restarted.clear();

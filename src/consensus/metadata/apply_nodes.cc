@@ -113,7 +113,7 @@ Result<> change(State& state, const RemoveNode& command) {
   if (!node->second.fenced) return conflict("node " + node->second.name + " is running");
   for (const auto& [id, partition] : state.partitions) {
     const auto& replicas = partition.copies.replicas;
-    if (std::find(replicas.begin(), replicas.end(), command.node) != replicas.end())
+    if (std::ranges::contains(replicas, command.node))
       return conflict("node " + node->second.name + " still has a replica of " + name_of(id));
   }
   if (node->second.raft_id != 0) state.removed_members.insert(node->second.raft_id);

@@ -6,12 +6,9 @@
 namespace lynxdb::metadata {
 namespace {
 
-bool holds(const std::vector<NodeId>& nodes, NodeId node) {
-  return std::find(nodes.begin(), nodes.end(), node) != nodes.end();
-}
-
 void insert_sorted(std::vector<NodeId>& nodes, NodeId node) {
-  if (!holds(nodes, node)) nodes.insert(std::upper_bound(nodes.begin(), nodes.end(), node), node);
+  if (!std::ranges::contains(nodes, node))
+    nodes.insert(std::upper_bound(nodes.begin(), nodes.end(), node), node);
 }
 
 bool is_live(const State& state, NodeId node) {
@@ -31,7 +28,7 @@ std::optional<NodeId> least_burdened(const State& state, const Replication& copi
   std::optional<NodeId> best;
   std::ptrdiff_t fewest = 0;
   for (const NodeId node : copies.replicas) {
-    if (!holds(eligible, node) || !is_live(state, node)) continue;
+    if (!std::ranges::contains(eligible, node) || !is_live(state, node)) continue;
     const std::ptrdiff_t led = partitions_led_by(state, node);
     if (best && led >= fewest) continue;
     best = node;
@@ -47,13 +44,16 @@ bool is_ascending(const std::vector<NodeId>& nodes) {
 std::string find_unverified_fault(const State& state, const Replication& copies) {
   if (!is_ascending(copies.restarted)) return "has unsorted restarted replicas";
   for (const NodeId node : copies.restarted) {
-    if (!holds(copies.replicas, node)) return "has a restarted node that is no replica";
-    if (holds(copies.isr, node) || holds(copies.elr, node)) return "trusts a restarted replica";
+    if (!std::ranges::contains(copies.replicas, node))
+      return "has a restarted node that is no replica";
+    if (std::ranges::contains(copies.isr, node) || std::ranges::contains(copies.elr, node))
+      return "trusts a restarted replica";
   }
   if (copies.last_complete && !copies.restarted.empty())
     return "has a last complete copy beside restarted ones";
   for (const auto& [node, fork] : copies.forks)
-    if (!state.nodes.contains(node) || holds(copies.isr, node)) return "has a stale fork";
+    if (!state.nodes.contains(node) || std::ranges::contains(copies.isr, node))
+      return "has a stale fork";
   return "";
 }
 
@@ -75,7 +75,7 @@ void set_isr(const State& state, PartitionState& partition, std::vector<NodeId> 
     copies.restarted.clear();
   } else {
     for (const NodeId node : before) insert_sorted(copies.elr, node);
-    std::erase_if(copies.elr, [&](NodeId node) { return holds(copies.isr, node); });
+    std::erase_if(copies.elr, [&](NodeId node) { return std::ranges::contains(copies.isr, node); });
   }
   for (const NodeId node : copies.isr) {
     std::erase(copies.restarted, node);
@@ -86,12 +86,13 @@ void set_isr(const State& state, PartitionState& partition, std::vector<NodeId> 
 
 void leave(State& state, PartitionState& partition, NodeId node, LeftLog log) {
   Replication& copies = partition.copies;
-  const bool was_complete =
-      holds(copies.isr, node) || holds(copies.elr, node) || holds(copies.restarted, node);
+  const bool was_complete = std::ranges::contains(copies.isr, node) ||
+                            std::ranges::contains(copies.elr, node) ||
+                            std::ranges::contains(copies.restarted, node);
   if (compares_logs(state) && std::erase(copies.isr, node) > 0) {
     insert_sorted(copies.elr, node);
     ++partition.partition_epoch;
-  } else if (holds(copies.isr, node)) {
+  } else if (std::ranges::contains(copies.isr, node)) {
     std::vector<NodeId> rest = copies.isr;
     std::erase(rest, node);
     set_isr(state, partition, std::move(rest));
@@ -124,16 +125,19 @@ std::string find_fault(const State& state, const PartitionState& partition) {
   const Replication& copies = partition.copies;
   if (!is_ascending(copies.isr) || !is_ascending(copies.elr)) return "has an unsorted ISR or ELR";
   for (const NodeId node : copies.isr) {
-    if (!holds(copies.replicas, node)) return "has an ISR with a node that is no replica";
+    if (!std::ranges::contains(copies.replicas, node))
+      return "has an ISR with a node that is no replica";
     if (!is_live(state, node)) return "has a fenced node in its ISR";
-    if (holds(copies.elr, node)) return "has a node in ISR and ELR";
+    if (std::ranges::contains(copies.elr, node)) return "has a node in ISR and ELR";
   }
   for (const NodeId node : copies.elr)
-    if (!holds(copies.replicas, node)) return "has an ELR with a node that is no replica";
-  if (copies.leader && !holds(copies.isr, *copies.leader)) return "has a leader outside of its ISR";
+    if (!std::ranges::contains(copies.replicas, node))
+      return "has an ELR with a node that is no replica";
+  if (copies.leader && !std::ranges::contains(copies.isr, *copies.leader))
+    return "has a leader outside of its ISR";
   if (!copies.leader && !copies.isr.empty()) return "has an ISR and no leader";
-  if (copies.last_complete &&
-      (copies.leader || !copies.elr.empty() || !holds(copies.replicas, *copies.last_complete)))
+  if (copies.last_complete && (copies.leader || !copies.elr.empty() ||
+                               !std::ranges::contains(copies.replicas, *copies.last_complete)))
     return "has a last complete copy without need";
   if (!compares_logs(state) && !copies.elr.empty() && copies.isr.size() >= state.min_isr)
     return "has an ELR without need";

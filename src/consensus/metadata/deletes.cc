@@ -40,11 +40,6 @@ std::vector<Delete> deletes_of_kind(const State& state, std::string_view kind) {
   return found;
 }
 
-RecordChange remove_delete_record(std::string_view kind, const std::string& name) {
-  return {.action = RecordChange::Action::kDelete,
-          .record = {.kind = std::string(kind), .name = name}};
-}
-
 }  // namespace
 
 bool DeleteFilter::may_cover(const SegmentEntry& segment) const {
@@ -147,12 +142,12 @@ RecordChange update_delete(const Delete& before, const Delete& after) {
 }
 
 std::vector<RecordChange> finish_delete(const State& state, Delete entry, std::int64_t now_ns) {
-  std::vector<RecordChange> changes{remove_delete_record(kDeletesKind, entry.id),
-                                    remove_delete_record(kDeleteNotesKind, entry.id)};
+  std::vector<RecordChange> changes{record_removal(kDeletesKind, entry.id),
+                                    record_removal(kDeleteNotesKind, entry.id)};
   changes.front().expected = entry.revision;
   const std::vector<Delete> receipts = delete_receipts(state);
   if (receipts.size() >= kDeleteReceiptsMax)
-    changes.push_back(remove_delete_record(kDeleteReceiptsKind, receipts.front().id));
+    changes.push_back(record_removal(kDeleteReceiptsKind, receipts.front().id));
   entry.forget_filter();
   entry.phase = DeletePhase::kDone;
   entry.finished_ns = now_ns;

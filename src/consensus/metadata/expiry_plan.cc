@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 #include <unordered_set>
 #include <utility>
 
@@ -187,9 +188,7 @@ std::vector<Loss> forecast_losses(const Segments& segments, std::span<const Segm
     if (const auto [from_ns, to_ns] = range_of(events.index); from_ns < to_ns)
       add_aged(events, from_ns, to_ns);
 
-  std::vector<Loss> list;
-  for (auto& [key, loss] : losses) list.push_back(std::move(loss));
-  return list;
+  return {std::from_range, losses | std::views::values | std::views::as_rvalue};
 }
 
 std::string loss_text(const Loss& loss) {

@@ -3,6 +3,8 @@
 #include <protozero/pbf_reader.hpp>
 #include <protozero/pbf_writer.hpp>
 
+#include <ranges>
+
 namespace lynxdb::metadata {
 namespace {
 
@@ -49,15 +51,10 @@ RecordChange put_id_run(const IdRun& run, std::string_view kind) {
   return change;
 }
 
-RecordChange delete_id_run(const IdRun& run) {
-  return {.action = RecordChange::Action::kDelete,
-          .record = {.kind = std::string(kIdRunKind), .name = run.object_key}};
-}
+RecordChange delete_id_run(const IdRun& run) { return record_removal(kIdRunKind, run.object_key); }
 
 std::vector<RecordChange> delete_id_runs(const Records& records) {
-  std::vector<RecordChange> changes;
-  for (const IdRun& run : id_runs(records)) changes.push_back(delete_id_run(run));
-  return changes;
+  return {std::from_range, std::views::transform(id_runs(records), delete_id_run)};
 }
 
 }  // namespace lynxdb::metadata

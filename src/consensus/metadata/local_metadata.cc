@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "consensus/metadata/local_files.h"
+#include "platform/base/check.h"
 #include "platform/base/random_id.h"
 #include "platform/base/runtime.h"
 #include "platform/io/record_log_format.h"
@@ -87,6 +88,7 @@ Result<> LocalMetadata::forget_history(History which) {
 
 void LocalMetadata::publish(StatePtr state) {
   const base::MutexLock lock(state_mutex_);
+  LYNXDB_CHECK(state->version == state_->version + 1);
   state_ = std::move(state);
   changed_.notify_all();
 }

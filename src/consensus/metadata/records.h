@@ -57,6 +57,10 @@ struct RecordChange {
   std::optional<std::uint64_t> expected{};
 };
 
+inline RecordChange record_removal(std::string_view kind, std::string_view name) {
+  return {RecordChange::Action::kDelete, {.kind = std::string(kind), .name = std::string(name)}};
+}
+
 // An immutable value; copies share their contents.
 class Records {
  public:

@@ -6,6 +6,7 @@
 #include <charconv>
 #include <iterator>
 #include <map>
+#include <ranges>
 #include <utility>
 
 #include "consensus/metadata/safety_records.h"
@@ -189,10 +190,7 @@ std::vector<View> retired_views(const Records& records) {
     if (auto view = decode_view(*record); view && view->retired)
       by_number.emplace(number, *std::move(view));
   }
-  std::vector<View> views;
-  views.reserve(by_number.size());
-  for (auto& [number, view] : by_number) views.push_back(std::move(view));
-  return views;
+  return {std::from_range, by_number | std::views::values | std::views::as_rvalue};
 }
 
 Result<View> decode_view(const Record& record) {

@@ -83,7 +83,7 @@ void Raft::record_vote(NodeId node, bool granted) {
   const Configuration& members = configurations_.newest();
   if (!members.is_voter(node)) return;
   const auto same_node = [&](const Vote& vote) { return vote.node == node; };
-  if (std::any_of(votes_.begin(), votes_.end(), same_node)) return;
+  if (std::ranges::any_of(votes_, same_node)) return;
   votes_.push_back({node, granted});
   count_votes();
 }
@@ -91,7 +91,7 @@ void Raft::record_vote(NodeId node, bool granted) {
 void Raft::count_votes() {
   const Configuration& members = configurations_.newest();
   const auto grants = static_cast<std::size_t>(
-      std::count_if(votes_.begin(), votes_.end(), [](const Vote& vote) { return vote.granted; }));
+      std::ranges::count_if(votes_, [](const Vote& vote) { return vote.granted; }));
   const std::size_t denials = votes_.size() - grants;
   const bool won = grants >= members.majority();
   // Even one that does not count itself must never vote for another after a crash.

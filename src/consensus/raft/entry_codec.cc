@@ -1,7 +1,5 @@
 #include "consensus/raft/entry_codec.h"
 
-#include <utility>
-
 #include "platform/base/hash.h"
 
 namespace lynxdb::raft {

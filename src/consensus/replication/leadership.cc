@@ -4,13 +4,6 @@
 #include <limits>
 
 namespace lynxdb::replication {
-namespace {
-
-bool holds(const std::vector<NodeId>& nodes, NodeId node) {
-  return std::find(nodes.begin(), nodes.end(), node) != nodes.end();
-}
-
-}  // namespace
 
 Leadership::Leadership(PartitionId partition, NodeId self, Offset start, TimeMs now)
     : partition_(partition), self_(self), start_(start), since_(now) {}
@@ -156,7 +149,7 @@ std::vector<NodeId> Leadership::maximal_isr() const {
   all.insert(all.end(), departed_.begin(), departed_.end());
   for (const Possible& one : possible_)
     for (const NodeId node : one.isr)
-      if (!holds(all, node)) all.push_back(node);
+      if (!std::ranges::contains(all, node)) all.push_back(node);
   return all;
 }
 
@@ -185,7 +178,7 @@ std::optional<Offset> Leadership::committed(Stored own) const {
 // A replica that was committed without must catch up before it is relied on in place of another.
 bool Leadership::drops_synced_copy(const std::vector<NodeId>& isr, Offset high_watermark,
                                    Stored own) const {
-  const auto stays = [&](NodeId node) { return holds(isr, node); };
+  const auto stays = [&](NodeId node) { return std::ranges::contains(isr, node); };
   if (isr.size() > std::max<std::size_t>(min_isr_, 2)) return false;
   if (std::ranges::all_of(isr_, stays) && std::ranges::all_of(departed_, stays)) return false;
   return std::ranges::any_of(isr, [&](NodeId node) {
@@ -217,7 +210,8 @@ std::vector<NodeId> Leadership::desired_isr(Offset high_watermark, const std::se
                                             const Options& options, TimeMs now) const {
   std::vector<NodeId> isr = isr_;
   for (const auto& [node, peer] : peers_)
-    if (!holds(isr, node) && can_join(node, peer, high_watermark) && !lags(node, options, now))
+    if (!std::ranges::contains(isr, node) && can_join(node, peer, high_watermark) &&
+        !lags(node, options, now))
       isr.push_back(node);
   for (const NodeId node : isr_) {
     if (node != self_ && isr.size() > min_isr_ && lags(node, options, now)) std::erase(isr, node);

@@ -1,6 +1,7 @@
 #include "consensus/replication/replication.h"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "platform/base/check.h"
@@ -10,7 +11,7 @@ namespace {
 
 bool has_copy(const metadata::PartitionState& row, NodeId node) {
   const std::vector<NodeId>& replicas = row.copies.replicas;
-  return std::find(replicas.begin(), replicas.end(), node) != replicas.end();
+  return std::ranges::contains(replicas, node);
 }
 
 }  // namespace
@@ -181,9 +182,7 @@ std::optional<ReplicaRole> Replication::role(PartitionId partition) const {
 }
 
 std::vector<PartitionId> Replication::partitions() const {
-  std::vector<PartitionId> ids;
-  for (const auto& [id, replica] : replicas_) ids.push_back(id);
-  return ids;
+  return {std::from_range, std::views::keys(replicas_)};
 }
 
 Checkpoints Replication::checkpoints() const {

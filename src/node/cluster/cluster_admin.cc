@@ -39,11 +39,10 @@ Result<NodeId> find(const State& state, const std::string& name) {
 }
 
 std::size_t copies_on(const State& state, NodeId node) {
-  return static_cast<std::size_t>(
-      std::count_if(state.partitions.begin(), state.partitions.end(), [&](const auto& entry) {
-        const auto& replicas = entry.second.copies.replicas;
-        return std::find(replicas.begin(), replicas.end(), node) != replicas.end();
-      }));
+  return static_cast<std::size_t>(std::ranges::count_if(state.partitions, [&](const auto& entry) {
+    const auto& replicas = entry.second.copies.replicas;
+    return std::ranges::contains(replicas, node);
+  }));
 }
 
 // What becomes of `before`, if every follower catches up.
@@ -63,7 +62,7 @@ ClusterPlan plan_between(const State& before, const State& after) {
 }
 
 std::string missing_copies(const State& state) {
-  const auto left = std::count_if(state.nodes.begin(), state.nodes.end(), [](const auto& node) {
+  const auto left = std::ranges::count_if(state.nodes, [](const auto& node) {
     return node.second.has(metadata::Role::kIngest) && !node.second.draining;
   });
   if (static_cast<std::size_t>(left) >= state.replication_factor) return {};
@@ -214,7 +213,7 @@ Result<ClusterPlan> ClusterAdmin::drain(const State& state, const ClusterWish& w
   const bool is_so = state.nodes.at(node).draining == command.draining;
   State wanted = is_so ? state : TRY(metadata::apply_command(state, command));
   if (command.draining) {
-    const auto takers = std::count_if(wanted.nodes.begin(), wanted.nodes.end(), [](const auto& n) {
+    const auto takers = std::ranges::count_if(wanted.nodes, [](const auto& n) {
       return n.second.has(metadata::Role::kIngest) && !n.second.draining && !n.second.fenced;
     });
     const std::uint32_t min_isr = metadata::target_replication_policy(state).min_isr;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/cluster/cluster_settings.h"
 #include "node/storage_options.h"
 #include "platform/base/shared_threads.h"
 #include "platform/base/thread.h"
@@ -16,13 +17,6 @@ ingest::AppendParts append_to_leaders(cluster::WriteRouter& router) {
       for (std::size_t i = 0; i < outcomes.size(); ++i) done(i, std::move(outcomes[i]));
     });
   };
-}
-
-std::vector<std::string> seeds_of(const config::ServerConfig& config) {
-  std::vector<std::string> seeds;
-  for (const config::Address& seed : config.cluster.seeds)
-    seeds.push_back(config::address_text(seed));
-  return seeds;
 }
 
 // A node that the cluster has given up may only be stalled, and still have its jobs. It is asked
@@ -76,7 +70,7 @@ ClusterApi::ClusterApi(const Node& node)
             [&metadata = node.membership.metadata()] { return metadata.state(); }),
       monitor_(node.config.cluster.node_id, node.monitor, node.membership.metadata(),
                node.copies.replicas(), node.peers.reports(), node.certificates, node.links,
-               seeds_of(node.config)),
+               seed_addresses(node.config)),
       admin_(node.membership.metadata(), node.peers.reports(),
              in_ms(node.config.cluster.request_timeout)),
       eraser_({.store = node.copies.store(),

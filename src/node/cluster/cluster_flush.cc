@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "cluster/membership/waiting.h"
+#include "platform/base/check.h"
 #include "platform/base/runtime.h"
 #include "storage/store/manifest/lineage.h"
 
@@ -18,8 +19,6 @@ constexpr std::chrono::seconds kFlushCallTimeout{2};
 // A stopping node waits this long for a failure to pass, which is enough for an election.
 constexpr std::chrono::seconds kFlushFailureGrace{5};
 constexpr std::chrono::seconds kIngestPause{10};
-
-bool is_past_due(cluster::Deadline deadline) { return base::steady_now() >= deadline; }
 
 std::set<metadata::NodeId> unfenced_node_ids(const metadata::State& state) {
   std::set<metadata::NodeId> nodes;
@@ -72,7 +71,7 @@ ingest::AppendParts ClusterFlush::pausable(ingest::AppendParts append) {
 
 bool ClusterFlush::is_paused() {
   const base::MutexLock lock(mutex_);
-  if (is_past_due(paused_until_)) return false;
+  if (cluster::is_over(paused_until_)) return false;
   // Below min_isr nothing is committed anyway, and the router explains that better.
   const metadata::StatePtr state = metadata_.state();
   return sum_of_epochs(*state) == paused_at_epochs_ && phase_ == StopPhase::kRunning &&
@@ -127,7 +126,8 @@ bool ClusterFlush::keeps_waiting(Attempt& attempt, const Replies& replies) const
     attempt.failure_deadline.reset();
   else if (attempt.is_final && !attempt.failure_deadline)
     attempt.failure_deadline = cluster::in(kFlushFailureGrace);
-  if (is_past_due(std::min(attempt.deadline, attempt.failure_deadline.value_or(attempt.deadline))))
+  if (cluster::is_over(
+          std::min(attempt.deadline, attempt.failure_deadline.value_or(attempt.deadline))))
     return false;
   attempt.problem.clear();
   base::sleep_for(kFlushPollInterval);
@@ -214,7 +214,8 @@ Result<> ClusterFlush::check_quorum() {
                                                 : std::chrono::milliseconds(250);
   const cluster::Deadline deadline = cluster::in(timeout);
   while (!metadata_.read_state(deadline)) {
-    if (is_past_due(deadline)) return Error{ErrorCode::kUnavailable, "the metadata has no quorum"};
+    if (cluster::is_over(deadline))
+      return Error{ErrorCode::kUnavailable, "the metadata has no quorum"};
     base::sleep_for(kFlushPollInterval);
   }
   return {};
@@ -232,7 +233,7 @@ void ClusterFlush::quiesce(Attempt& attempt) {
   const cluster::Deadline deadline = std::min(attempt.deadline, cluster::in(kFlushFailureGrace));
   const auto is_writing = [](const auto& entry) { return entry.second.is_writing; };
   while (std::ranges::any_of(ask_all(nodes, {.pauses_ingest = true}), is_writing) &&
-         !is_past_due(deadline))
+         !cluster::is_over(deadline))
     base::sleep_for(kFlushPollInterval);
 }
 
@@ -255,6 +256,7 @@ Result<> ClusterFlush::flush_final(Attempt& attempt) {
 }
 
 Result<> ClusterFlush::flush_before_leaving(std::chrono::milliseconds timeout) {
+  LYNXDB_CHECK(phase_ == StopPhase::kStopping);
   Attempt attempt{.deadline = cluster::in(timeout), .is_final = true};
   const Result<> quorum = check_quorum();
   Result<> flushed = quorum ? flush_final(attempt) : check_own_replicas(quorum.error());
@@ -263,7 +265,7 @@ Result<> ClusterFlush::flush_before_leaving(std::chrono::milliseconds timeout) {
     return entry.second.phase == StopPhase::kStopping;
   };
   const FlushRequest poll{.pauses_ingest = attempt.pauses_ingest};
-  while (quorum && !is_past_due(attempt.deadline) &&
+  while (quorum && !cluster::is_over(attempt.deadline) &&
          std::ranges::any_of(ask_all(unfenced_node_ids(*metadata_.state()), poll), needs_us))
     base::sleep_for(kFlushPollInterval);
   return flushed;

@@ -59,7 +59,7 @@ server::ClusterNodeStatus node_status(const ClusterView& view, const metadata::N
   for (const auto& [id, partition] : state.partitions) {
     const bool leads = partition.copies.leader == node.id;
     const auto& replicas = partition.copies.replicas;
-    const bool keeps = std::find(replicas.begin(), replicas.end(), node.id) != replicas.end();
+    const bool keeps = std::ranges::contains(replicas, node.id);
     status.leads += leads ? 1 : 0;
     status.follows += keeps && !leads ? 1 : 0;
   }
@@ -69,12 +69,6 @@ server::ClusterNodeStatus node_status(const ClusterView& view, const metadata::N
 double lease_seconds(const cluster::ReplicaHost& replicas) {
   const std::int64_t left_ms = replicas.lease_end_ms() - cluster::boot_time_ms();
   return static_cast<double>(std::max<std::int64_t>(left_ms, 0)) / 1000;
-}
-
-void take_counts(const PartitionCounts& counts, server::ClusterStatus& status) {
-  status.leaderless = counts.leaderless;
-  status.under_min_isr = counts.under_min_isr;
-  status.under_replicated = counts.under_replicated;
 }
 
 using Copy = cluster::NodeReport::Copy;
@@ -127,7 +121,9 @@ std::optional<server::ClusterStatus> ClusterMonitor::cluster() const {
                                .partitions = {}};
   const ClusterView view = view_of(*state);
   const PartitionCounts counts = count_partitions(view);
-  take_counts(counts, status);
+  status.leaderless = counts.leaderless;
+  status.under_min_isr = counts.under_min_isr;
+  status.under_replicated = counts.under_replicated;
   status.target_min_isr = metadata::target_replication_policy(*state).min_isr;
   status.tls = certificates_.kind();
   status.problems = find_problems(view);

@@ -25,6 +25,7 @@ ClusterNode::ClusterNode(config::ServerConfig config, Environment environment,
 
 Result<> ClusterNode::start(cluster::ClusterTlsPtr tls, const StartOptions& options,
                             const StartProgressPtr& progress) {
+  LYNXDB_CHECK(membership_ == nullptr && !stopped_);
   access_ = TRY(ObjectAccess::open(config_, environment_.files, objects_, environment_.disk_space));
   certificates_ = std::make_unique<CertificateWatch>(config_, tls, log_);
   objects_check_ =
@@ -79,6 +80,7 @@ Result<> ClusterNode::start(cluster::ClusterTlsPtr tls, const StartOptions& opti
 }
 
 void ClusterNode::serve(cluster::LeaderService::Inquire receive) {
+  LYNXDB_CHECK(api_ != nullptr && !is_serving_);
   api_->answer_messages(std::move(receive));
   objects_check_->serve();
   is_serving_ = true;

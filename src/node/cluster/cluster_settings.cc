@@ -8,6 +8,7 @@
 #include <array>
 #include <chrono>
 #include <memory>
+#include <ranges>
 #include <set>
 #include <utility>
 
@@ -106,6 +107,10 @@ Result<> check_cluster(const config::ServerConfig& config) {
   return {};
 }
 
+std::vector<std::string> seed_addresses(const config::ServerConfig& config) {
+  return {std::from_range, std::views::transform(config.cluster.seeds, config::address_text)};
+}
+
 OwnAddress cluster_address(const config::ServerConfig& config) {
   const config::ClusterConfig& cluster = config.cluster;
   if (!cluster.advertise.empty()) return {cluster.advertise};
@@ -142,8 +147,7 @@ Options metadata_options(const config::ServerConfig& config) {
   Options options;
   options.directory = config.data_dir;
   options.node_name = from.node_id;
-  for (const config::Address& seed : from.seeds)
-    options.seeds.push_back(config::address_text(seed));
+  options.seeds = seed_addresses(config);
   options.listen = config::address_text(
       {.host = from.listen.host.empty() ? "0.0.0.0" : from.listen.host, .port = from.listen.port});
   options.partition_count = static_cast<std::uint32_t>(from.partition_count);
@@ -203,7 +207,7 @@ std::uint8_t node_roles(const config::ServerConfig& config) {
   const auto& names = config.cluster.roles;
   if (names.empty()) return metadata::kAllRoles;
   const auto bit = [&](std::string_view name, metadata::Role role) {
-    const bool has = std::find(names.begin(), names.end(), name) != names.end();
+    const bool has = std::ranges::contains(names, name);
     return has ? static_cast<unsigned>(role) : 0U;
   };
   return static_cast<std::uint8_t>(bit("meta", metadata::Role::kMeta) |

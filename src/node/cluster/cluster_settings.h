@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "cluster/etcd/etcd_metadata.h"
 #include "cluster/membership/raft_metadata.h"
@@ -22,6 +23,7 @@ struct OwnAddress {
 // Where other nodes reach this one: as configured, else the seed that is this machine, else its
 // host name.
 OwnAddress cluster_address(const config::ServerConfig& config);
+std::vector<std::string> seed_addresses(const config::ServerConfig& config);
 // `cluster_address`: as others know it by now.
 std::string http_address(const config::ServerConfig& config, const std::string& cluster_address);
 

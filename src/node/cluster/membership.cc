@@ -13,6 +13,7 @@
 #include "node/cluster/migration.h"
 #include "node/storage_options.h"
 #include "node/trust/automatic_tls.h"
+#include "platform/base/check.h"
 #include "platform/base/runtime.h"
 #include "storage/store/manifest/lineage.h"
 #include "storage/store/manifest/manifest.h"
@@ -174,6 +175,7 @@ Result<metadata::StatePtr> Membership::form(const std::function<bool()>& must_st
 
 void Membership::join(cluster::NodeSessionOptions session,
                       std::function<std::set<metadata::NodeId>()> badly_linked) {
+  LYNXDB_CHECK(metadata_ != nullptr && session_ == nullptr);
   session.registration.name = config_.cluster.node_id;
   session.registration.incarnation = metadata_->incarnation();
   session.registration.roles = node_roles(config_);

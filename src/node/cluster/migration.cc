@@ -36,8 +36,7 @@ constexpr int kMissingNodeTimeouts = 10;
 SeedAnswers addresses_to_ask(const config::ServerConfig& config, const metadata::State& state,
                              const std::vector<std::string>& more) {
   std::set<std::string> addresses(more.begin(), more.end());
-  for (const config::Address& seed : config.cluster.seeds)
-    addresses.insert(config::address_text(seed));
+  addresses.insert_range(seed_addresses(config));
   for (const auto& [id, node] : state.nodes)
     if (node.name != config.cluster.node_id) addresses.insert(node.cluster_address);
   SeedAnswers answers;

@@ -10,6 +10,7 @@
 
 #include "consensus/metadata/live_objects.h"
 #include "consensus/metadata/lookup_tables.h"
+#include "node/cluster/cluster_settings.h"
 #include "platform/base/clock.h"
 #include "platform/base/random_id.h"
 #include "services/catalog/kind.h"
@@ -22,17 +23,6 @@ namespace {
 using StoredObjects = std::unordered_map<std::string, io::ObjectInfo>;
 
 // Of the objects whose keys begin alike, page by page.
-Result<> add_objects(io::ObjectStore& objects, std::string_view prefix, StoredObjects& stored) {
-  std::string after;
-  for (bool more = true; more;) {
-    const io::ObjectPage page = TRY(objects.list(prefix, after));
-    for (const io::ObjectInfo& object : page.objects) stored[object.key] = object;
-    if (!page.objects.empty()) after = page.objects.back().key;
-    more = page.more && !page.objects.empty();
-  }
-  return {};
-}
-
 // Keys are PREFIX/CLUSTER/...: a cluster that was rebuilt before has those of several.
 std::string_view cluster_prefix(std::string_view key) {
   const std::size_t second = key.find('/', key.find('/') + 1);
@@ -54,7 +44,9 @@ Result<RebuildSource> describe(io::ObjectStore& objects, storage::RecoveredManif
     source.writers.emplace(storage::cluster_of_key(prefix));
   prefixes.insert(own_prefix);
   StoredObjects stored;
-  for (const std::string_view prefix : prefixes) TRY(add_objects(objects, prefix, stored));
+  for (const std::string_view prefix : prefixes)
+    for (const io::ObjectInfo& object : TRY(io::list_all(objects, prefix, SIZE_MAX)))
+      stored[object.key] = object;
   for (const auto& [id, segment] : source.state.segments) {
     source.events += segment->rows;
     source.size_bytes += segment->size_bytes;
@@ -171,8 +163,7 @@ Result<std::vector<RebuildSource>> rebuild_sources(io::ObjectStore& objects) {
 Result<> check_stopped(const config::ServerConfig& config, io::ObjectStore& objects,
                        const std::string& cluster_id, const Environment& environment) {
   constexpr std::chrono::milliseconds kRebuildPatience{1000};
-  for (const config::Address& seed : config.cluster.seeds) {
-    const std::string address = config::address_text(seed);
+  for (const std::string& address : seed_addresses(config)) {
     if (environment.network.probe(address, kRebuildPatience) != cluster::PortState::kListening)
       continue;
     return Error{ErrorCode::kConflict, "a node is running at " + address,

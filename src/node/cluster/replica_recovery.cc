@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "platform/base/check.h"
 #include "platform/base/stop_scope.h"
 #include "platform/base/thread.h"
 
@@ -76,6 +77,7 @@ ReplicaRecovery::ReplicaRecovery(const config::ServerConfig& config, io::FileSys
       })) {}
 
 void ReplicaRecovery::start() {
+  LYNXDB_CHECK(!is_started_);
   is_started_ = true;
   checkpoint_thread_.start([this] {
     copies_.save_checkpoints();

@@ -9,6 +9,7 @@
 
 #include "cluster/membership/waiting.h"
 #include "consensus/metadata/replication_policy.h"
+#include "node/cluster/cluster_settings.h"
 #include "node/feature_levels.h"
 #include "node/object_place.h"
 #include "storage/store/manifest/manifest.h"
@@ -38,8 +39,7 @@ Result<> check_logs(storage::ReplicatedLog& logs, const metadata::State& newest)
 
 void warn_of_strangers(const config::ServerConfig& config, cluster::MetadataEngine& metadata,
                        const metadata::State& state, const NodeLog& log) {
-  for (const config::Address& seed : config.cluster.seeds) {
-    const std::string address = config::address_text(seed);
+  for (const std::string& address : seed_addresses(config)) {
     const auto answer = metadata.links().hello(address, {}, cluster::in(kSeedTimeout));
     if (!answer || answer->cluster_id.empty() || answer->cluster_id == state.cluster_id) continue;
     log.fail(fmt::format(

@@ -69,8 +69,7 @@ Result<std::vector<ProbedNode>> probe_other_nodes(const config::ServerConfig& co
                                                   io::ObjectStore& objects,
                                                   const RecoveryFindings& found) {
   std::map<std::string, std::string> names;  // By address.
-  for (const config::Address& seed : config.cluster.seeds)
-    names[config::address_text(seed)] = config::address_text(seed);
+  for (const std::string& seed : seed_addresses(config)) names[seed] = seed;
   for (const auto& [id, node] : found.metadata.state.nodes) names[node.cluster_address] = node.name;
   names.erase(found.survivor.cluster_address);
   cluster::ClusterTlsPtr tls = TRY(cluster_tls(config));
@@ -194,9 +193,7 @@ Result<> SurvivorRecovery::read_node(const config::ServerConfig& config) {
   const auto* const entry = metadata::find_node(found_.metadata.state, own.node_name);
   found_.survivor.cluster_address = entry ? entry->cluster_address : cluster_address(config).text;
   found_.survivor.roles = node_roles(config);
-  found_.is_seed = std::ranges::any_of(config.cluster.seeds, [this](const config::Address& seed) {
-    return config::address_text(seed) == found_.survivor.cluster_address;
-  });
+  found_.is_seed = std::ranges::contains(seed_addresses(config), found_.survivor.cluster_address);
   return {};
 }
 

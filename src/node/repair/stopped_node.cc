@@ -30,8 +30,7 @@ Result<std::string> metadata_copy_damage(const std::string& directory) {
 std::vector<ProbedNode> probe_seed_ports(const config::ServerConfig& config) {
   std::vector<ProbedNode> seeds;
   const std::string own = cluster_address(config).text;
-  for (const config::Address& seed : config.cluster.seeds) {
-    const std::string address = config::address_text(seed);
+  for (const std::string& address : seed_addresses(config)) {
     if (address == own) continue;
     const cluster::PortState port = cluster::probe_port(address, std::chrono::seconds(1));
     seeds.push_back({.name = address,

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "platform/base/check.h"
 #include "platform/io/whole_file.h"
 
 namespace lynxdb::node {
@@ -253,6 +254,7 @@ std::string Keyring::next_id() const {
 }
 
 Result<> Keyring::finish_rotation() {
+  LYNXDB_CHECK(next_.has_value());
   TRY(save_trusted());
   TRY(save_key(options_, *next_));
   key_ = *std::exchange(next_, std::nullopt);

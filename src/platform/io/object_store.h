@@ -107,4 +107,15 @@ Result<> check_object_key(std::string_view key);
 Result<std::vector<ObjectInfo>> list_all(ObjectStore& store, std::string_view prefix,
                                          std::size_t objects_max);
 
+// Calls `visit` with each page of the objects below `prefix`, until it fails.
+template <typename Visit>
+Result<> for_each_page(ObjectStore& store, std::string_view prefix, const Visit& visit) {
+  for (std::string after;;) {
+    const ObjectPage page = TRY(store.list(prefix, after));
+    TRY(visit(page));
+    if (!page.more || page.objects.empty()) return {};
+    after = page.objects.back().key;
+  }
+}
+
 }  // namespace lynxdb::io

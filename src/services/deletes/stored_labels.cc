@@ -117,8 +117,7 @@ Result<> remove_label_records(metadata::MetadataStore& store, std::string_view i
   for (const metadata::RecordPtr& record : state->records.list(metadata::kLabelObjectKind))
     if (record->name.starts_with(label_object_key(id) + "/")) records.push_back(record);
   for (const metadata::RecordPtr& record : records)
-    TRY(change_records(store, {{.action = metadata::RecordChange::Action::kDelete,
-                                .record = {.kind = record->kind, .name = record->name}}}));
+    TRY(change_records(store, {metadata::record_removal(record->kind, record->name)}));
   return {};
 }
 

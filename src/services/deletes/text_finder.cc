@@ -1,7 +1,6 @@
 #include "services/deletes/text_finder.h"
 
 #include <algorithm>
-#include <span>
 #include <utility>
 
 #include "consensus/metadata/records.h"
@@ -192,8 +191,7 @@ Result<> find_text_in_path(io::FileSystem& files, const std::string& path, std::
 
 Result<> find_text_in_objects(io::ObjectStore& objects, std::string_view text,
                               const OnFile& report) {
-  for (std::string after;;) {
-    const io::ObjectPage page = TRY(objects.list("", after));
+  return io::for_each_page(objects, "", [&](const io::ObjectPage& page) -> Result<> {
     for (const io::ObjectInfo& object : page.objects) {
       const Result<FileFinding> finding = search_object(objects, object, text);
       if (finding)
@@ -201,9 +199,8 @@ Result<> find_text_in_objects(io::ObjectStore& objects, std::string_view text,
       else if (!storage::is_missing_object(finding.error()))
         return finding.error();
     }
-    if (!page.more || page.objects.empty()) return {};
-    after = page.objects.back().key;
-  }
+    return {};
+  });
 }
 
 }  // namespace lynxdb::deletes

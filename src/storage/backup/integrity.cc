@@ -5,10 +5,12 @@
 #include <algorithm>
 #include <map>
 #include <memory>
+#include <ranges>
 #include <span>
 
 #include "consensus/metadata/live_objects.h"
 #include "platform/base/bytes.h"
+#include "platform/base/parallel.h"
 #include "platform/base/random_id.h"
 #include "platform/base/stop_scope.h"
 #include "storage/backup/manifest.h"
@@ -200,7 +202,7 @@ Result<> replace_damaged(const LiveStore& store, const metadata::SegmentEntry& d
 Result<VerifyPage> verify_segments(const LiveStore& store, const VerifyRequest& request) {
   TRY(store.catch_up());
   VerifyPage page = TRY(plan_page(store, request));
-  TRY(run_parallel(page.faults.size(), [&](std::size_t i) -> Result<> {
+  TRY(base::run_in_parallel(page.faults.size(), kTransferThreads, [&](std::size_t i) -> Result<> {
     SegmentFault& candidate = page.faults[i];
     if (candidate.fault == Fault::kNone)
       candidate.fault = TRY(check_segment(store, *candidate.segment));
@@ -225,9 +227,7 @@ std::size_t damaged_segment_count(const metadata::State& state) {
 }
 
 std::vector<metadata::SegmentId> damaged_segment_ids(const metadata::State& state) {
-  std::vector<metadata::SegmentId> ids;
-  for (const auto& [id, fault] : read_findings(state)) ids.push_back(id);
-  return ids;
+  return {std::from_range, std::views::keys(read_findings(state))};
 }
 
 std::optional<Error> damage_report(const metadata::State& state) {

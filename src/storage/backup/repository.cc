@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "consensus/metadata/live_objects.h"
+#include "platform/base/parallel.h"
 #include "platform/base/random_id.h"
 
 namespace lynxdb::backup {
@@ -156,7 +157,7 @@ Result<BackupInfo> Repository::add(const Manifest& manifest, const Source& sourc
            !damaged.contains(object.key);
   });
   progress.expect(objects);
-  TRY(run_parallel(objects.size(), [&](std::size_t i) -> Result<> {
+  TRY(base::run_in_parallel(objects.size(), kTransferThreads, [&](std::size_t i) -> Result<> {
     const Object& object = objects[i];
     if (auto copied =
             copy_object(object, source(object), *store_, kDataPrefix + object.key, progress);
@@ -190,7 +191,7 @@ Result<std::vector<BackupFault>> Repository::verify(std::span<const std::string>
     for (const Object& object : objects)
       if (checked.emplace(object.key, Fault::kNone).second) unchecked.push_back(object);
     progress.expect(unchecked);
-    TRY(run_parallel(unchecked.size(), [&](std::size_t i) -> Result<> {
+    TRY(base::run_in_parallel(unchecked.size(), kTransferThreads, [&](std::size_t i) -> Result<> {
       const Fault fault = TRY(check(unchecked[i], progress));
       checked.at(unchecked[i].key) = fault;
       // The other faults show in a listing.

@@ -10,6 +10,7 @@
 #include "consensus/metadata/index_drops.h"
 #include "consensus/metadata/live_objects.h"
 #include "consensus/metadata/safety_records.h"
+#include "platform/base/parallel.h"
 
 namespace lynxdb::backup {
 namespace {
@@ -106,7 +107,7 @@ Result<std::vector<SegmentFault>> restore_objects(const Repository& repository,
   std::map<std::string_view, SegmentFault> segments;
   for (const metadata::SegmentPtr& object : metadata::live_objects(state).objects)
     segments[object->object_key] = {object};
-  TRY(run_parallel(objects.size(), [&](std::size_t i) -> Result<> {
+  TRY(base::run_in_parallel(objects.size(), kTransferThreads, [&](std::size_t i) -> Result<> {
     const Object& object = objects[i];
     Result<> copied = copy_object(object, repository.chunks(object), target, object.key, progress);
     if (copied) return copied;
@@ -139,8 +140,7 @@ bool is_expiry_paused(const metadata::State& state) {
 }
 
 Result<> resume_expiry(metadata::MetadataStore& store) {
-  TRY(metadata::change_records(store, {{.action = metadata::RecordChange::Action::kDelete,
-                                        .record = {.kind = kPauseKind, .name = kPauseName}}}));
+  TRY(metadata::change_records(store, {metadata::record_removal(kPauseKind, kPauseName)}));
   return {};
 }
 

@@ -28,11 +28,6 @@ Result<metadata::SnapshotPin> live_pin(const metadata::State& state, const std::
                "run the backup again to resume"};
 }
 
-metadata::RecordChange delete_pin(const std::string& id) {
-  return {.action = metadata::RecordChange::Action::kDelete,
-          .record = {.kind = std::string(metadata::kSnapshotPinKind), .name = id}};
-}
-
 }  // namespace
 
 Result<metadata::StatePtr> pin_snapshot(metadata::MetadataStore& store, const std::string& id,
@@ -45,7 +40,7 @@ Result<metadata::StatePtr> pin_snapshot(metadata::MetadataStore& store, const st
   for (const metadata::SnapshotPin& pin : TRY(metadata::snapshot_pins(*state))) {
     if (pin.id == id) continue;
     if (pin.expires_ns <= now_ns)
-      changes.push_back(delete_pin(pin.id));
+      changes.push_back(metadata::record_removal(metadata::kSnapshotPinKind, pin.id));
     else
       ++live;
   }
@@ -70,7 +65,8 @@ Result<> renew_pin(metadata::MetadataStore& store, const std::string& id, std::i
 
 Result<> release_pin(metadata::MetadataStore& store, const std::string& id,
                      std::int64_t backup_ns) {
-  std::vector<metadata::RecordChange> changes = {delete_pin(id)};
+  std::vector<metadata::RecordChange> changes = {
+      metadata::record_removal(metadata::kSnapshotPinKind, id)};
   // A time far ahead of this backup's came from a wrong clock, and would hide the backups' age.
   constexpr std::int64_t kOverlapMaxNs = std::chrono::nanoseconds(std::chrono::days(1)).count();
   const std::int64_t last_ns = last_backup_ns(*store.state()).value_or(0);

@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "platform/base/hash.h"
-#include "platform/base/thread.h"
 
 namespace lynxdb::backup {
 namespace {
@@ -140,27 +139,10 @@ Result<Fault> check_object(const Object& object, io::ObjectStore& store, const s
 
 Result<> for_each_object(io::ObjectStore& store, std::string_view prefix,
                          const std::function<Result<>(const io::ObjectInfo&)>& visit) {
-  for (std::string after;;) {
-    const io::ObjectPage page = TRY(store.list(prefix, after));
+  return io::for_each_page(store, prefix, [&](const io::ObjectPage& page) -> Result<> {
     for (const io::ObjectInfo& object : page.objects) TRY(visit(object));
-    if (!page.more || page.objects.empty()) return {};
-    after = page.objects.back().key;
-  }
-}
-
-Result<> run_parallel(std::size_t count, const std::function<Result<>(std::size_t)>& task) {
-  std::atomic<std::size_t> next{0};
-  std::atomic<bool> failed{false};
-  Result<> outcome;
-  const auto work = [&] {
-    for (std::size_t i = next++; i < count && !failed; i = next++)
-      if (Result<> done = task(i); !done && !failed.exchange(true)) outcome = std::move(done);
-  };
-  std::vector<base::Thread> workers;
-  for (std::size_t i = 1; i < std::min(count, kTransferThreads); ++i) workers.emplace_back(work);
-  work();
-  for (base::Thread& worker : workers) worker.join();
-  return outcome;
+    return {};
+  });
 }
 
 }  // namespace lynxdb::backup

@@ -59,7 +59,4 @@ Result<Fault> check_object(const Object& object, io::ObjectStore& store, const s
 Result<> for_each_object(io::ObjectStore& store, std::string_view prefix,
                          const std::function<Result<>(const io::ObjectInfo&)>& visit);
 
-// Runs `task(i)` for each i below `count` on up to kTransferThreads threads, until one fails.
-Result<> run_parallel(std::size_t count, const std::function<Result<>(std::size_t)>& task);
-
 }  // namespace lynxdb::backup

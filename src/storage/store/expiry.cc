@@ -128,8 +128,8 @@ Result<> Expiry::delete_segments(std::span<const metadata::SegmentPtr> segments,
     dropped_segments_ += some.size();
     base::reached<"retention: segments dropped">();
     garbage_.add((*after)->version, std::move(keys));
-    options_.on_deletion(
-        {loss.index, reason, some.size(), loss.events, loss.bytes, loss.first_ns, loss.last_ns});
+    loss.reason = reason;
+    options_.on_deletion(loss, some.size());
   }
   return {};
 }

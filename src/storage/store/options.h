@@ -25,6 +25,10 @@ class Records;
 struct NodeEntry;
 }  // namespace lynxdb::metadata
 
+namespace lynxdb::metadata {
+struct Loss;
+}
+
 namespace lynxdb::storage {
 
 using std::chrono::milliseconds;
@@ -101,17 +105,6 @@ struct CompactionOptions {
 
 using RetentionOptions = retention::Rules;
 
-// Segments of one index that were deleted for one reason.
-struct Deletion {
-  std::string index;
-  std::string_view reason;  // See expiry_plan.h.
-  std::uint64_t segments = 0;
-  std::uint64_t events = 0;
-  std::uint64_t bytes = 0;
-  std::int64_t first_ns = 0;
-  std::int64_t last_ns = 0;
-};
-
 struct DiskOptions {
   unsigned high_percent = 85;    // From here on appends are refused with kOverloaded (429).
   unsigned full_percent = 92;    // With kUnavailable (503).
@@ -172,7 +165,8 @@ struct StoreOptions {
   RetentionOptions retention{.all = std::chrono::days(7)};
   // Replaces `retention` if set. Must reflect the newest applied metadata.
   std::function<retention::PolicyPtr()> current_retention;
-  std::function<void(const Deletion&)> on_deletion = [](const Deletion&) {};
+  std::function<void(const metadata::Loss&, std::uint64_t segments)> on_deletion =
+      [](const metadata::Loss&, std::uint64_t) {};
   // Retention drops segments only while it says so. Empty: always.
   std::function<bool()> may_expire;
   // The time for everything that expires; read it with now(). Empty: `clock` is right.

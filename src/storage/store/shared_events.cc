@@ -1,6 +1,7 @@
 #include "storage/store/shared_events.h"
 
 #include <algorithm>
+#include <ranges>
 #include <tuple>
 #include <utility>
 
@@ -49,10 +50,7 @@ std::vector<std::size_t> order_by_shared_events(std::span<const SliceOwner> owne
     keys.emplace_back(group, group == 0 ? 0 : owner.partition.value(), keys.size());
   }
   std::ranges::sort(keys);
-  std::vector<std::size_t> order;
-  order.reserve(keys.size());
-  for (const auto& key : keys) order.push_back(std::get<2>(key));
-  return order;
+  return {std::from_range, std::views::elements<2>(keys)};
 }
 
 }  // namespace lynxdb::storage

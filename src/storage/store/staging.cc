@@ -172,12 +172,11 @@ bool StagedFlush::is_committed_in(const metadata::State& state) const {
 }
 
 bool StagedFlush::is_open_in(const metadata::State& state) const {
-  return std::all_of(
-      command_.partitions.begin(), command_.partitions.end(), [&](const auto& advance) {
-        const auto row = state.partitions.find(advance.partition);
-        return row != state.partitions.end() && row->second.leader_epoch == advance.leader_epoch &&
-               row->second.flushed_offset == advance.expected_offset;
-      });
+  return std::ranges::all_of(command_.partitions, [&](const auto& advance) {
+    const auto row = state.partitions.find(advance.partition);
+    return row != state.partitions.end() && row->second.leader_epoch == advance.leader_epoch &&
+           row->second.flushed_offset == advance.expected_offset;
+  });
 }
 
 bool StagedFlush::has_segments_in(const metadata::State& state) const {

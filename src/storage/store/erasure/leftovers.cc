@@ -123,8 +123,7 @@ Result<std::vector<std::string>*> classify(const SegmentContext& context,
 Result<> find_unlisted_matches(const SegmentContext& context, const std::string& prefix,
                                const std::unordered_set<std::string_view>& listed,
                                const Erasure::Matches& matches, Leftovers& found) {
-  for (std::string after;;) {
-    const io::ObjectPage page = TRY(context.objects.list(prefix, after));
+  return io::for_each_page(context.objects, prefix, [&](const io::ObjectPage& page) -> Result<> {
     std::vector<io::ObjectInfo> unlisted = page.objects;
     std::erase_if(unlisted, [&](const auto& object) { return listed.contains(object.key); });
     std::vector<std::vector<std::string>*> lists(unlisted.size());
@@ -135,9 +134,8 @@ Result<> find_unlisted_matches(const SegmentContext& context, const std::string&
     TRY(base::run_in_parallel(unlisted.size(), kSegmentSearchesMax, search));
     for (std::size_t i = 0; i < unlisted.size(); ++i)
       if (lists[i] != nullptr) lists[i]->push_back(unlisted[i].key);
-    if (!page.more || page.objects.empty()) return {};
-    after = page.objects.back().key;
-  }
+    return {};
+  });
 }
 
 // Their groups do not show which events they counted, so all of them go.
@@ -146,15 +144,14 @@ Result<> find_replaced_view_parts(io::ObjectStore& objects, const std::string& w
   std::unordered_set<std::string> listed;
   for (const metadata::ViewPart& part : TRY(metadata::view_parts(state.records)))
     listed.insert(part.object_key);
-  for (std::string after;;) {
-    const io::ObjectPage page = TRY(objects.list(metadata::view_part_prefix(writer), after));
-    for (const io::ObjectInfo& object : page.objects)
-      if (object.key.ends_with(metadata::kViewPartSuffix) && !listed.contains(object.key) &&
-          !metadata::may_commit_view_part(state, object.key))
-        keys.push_back(object.key);
-    if (!page.more || page.objects.empty()) return {};
-    after = page.objects.back().key;
-  }
+  return io::for_each_page(
+      objects, metadata::view_part_prefix(writer), [&](const io::ObjectPage& page) -> Result<> {
+        for (const io::ObjectInfo& object : page.objects)
+          if (object.key.ends_with(metadata::kViewPartSuffix) && !listed.contains(object.key) &&
+              !metadata::may_commit_view_part(state, object.key))
+            keys.push_back(object.key);
+        return {};
+      });
 }
 
 Result<bool> has_predecessor_manifests(io::ObjectStore& objects, const DeletionPermit& permit) {

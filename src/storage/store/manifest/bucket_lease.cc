@@ -11,7 +11,7 @@ namespace lynxdb::storage {
 namespace {
 
 bool lists_cluster(const std::vector<std::string>& ids, std::string_view id) {
-  return std::find(ids.begin(), ids.end(), id) != ids.end();
+  return std::ranges::contains(ids, id);
 }
 
 }  // namespace

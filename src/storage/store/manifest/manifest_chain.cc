@@ -45,8 +45,7 @@ Result<metadata::State> read_manifest_snapshot(io::ObjectStore& objects, const s
 // A slow copy of the bucket may have missed every numbered snapshot.
 Result<> fall_back_to_latest(io::ObjectStore& objects, const io::ObjectInfo& latest,
                              std::vector<ChainLink>& links) {
-  if (std::any_of(links.begin(), links.end(), [](const ChainLink& link) { return !link.base; }))
-    return {};
+  if (std::ranges::any_of(links, [](const ChainLink& link) { return !link.base; })) return {};
   const auto state = read_manifest_snapshot(objects, latest.key, latest.size_bytes);
   if (state) {
     links.insert(links.begin(), ChainLink{latest, state->version});

@@ -39,7 +39,7 @@ bool continues_manifest(const metadata::State& state, const metadata::State& man
     const metadata::SegmentEntry& earlier = *manifest.segments.at(id);
     if (segment->object_key != earlier.object_key && segment->rows >= earlier.rows) return false;
   }
-  return std::all_of(state.partitions.begin(), state.partitions.end(), [&](const auto& entry) {
+  return std::ranges::all_of(state.partitions, [&](const auto& entry) {
     return manifest.partitions.contains(entry.first) &&
            entry.second.flushed_offset >= manifest.partitions.at(entry.first).flushed_offset;
   });
