@@ -10,6 +10,7 @@
 #include "platform/base/units.h"
 #include "query/engine/run/lookup_session.h"
 #include "query/engine/run/pipeline_builder.h"
+#include "query/engine/run/query_execution.h"
 #include "query/engine/stages/timechart_span.h"
 #include "query/execution/allocation_meter.h"
 #include "query/spl2/expansion/expansion.h"
@@ -29,21 +30,13 @@ Result<T> at_written_place(Result<T> result, const spl2::Expansion* expansion) {
 
 }  // namespace
 
-struct RunningQuery::Impl {
+struct RunningQuery::Impl : QueryExecution {
   Impl(std::shared_ptr<const spl2::Query> query, QueryOptions query_options, OpenSource open)
-      : expansion(query->expansion),
-        options(std::move(query_options)),
-        spill(options.spill_directory, options.spill_bytes_max),
-        execution(options.memory_limit_bytes, spill, options.cancellation, options.memory_pool),
+      : QueryExecution(std::move(query_options)),
+        expansion(query->expansion),
         writes(spl2::first_write(*query) != nullptr),
         lookups(options.tables, writes ? options.writer : nullptr, execution),
-        builder(std::move(query), options, std::move(open), execution) {
-    execution.now_ns = options.now_ns;
-    execution.threads = options.threads;
-    execution.cpu = options.cpu;
-    if (options.timeout)
-      execution.cancellation.set_deadline(std::chrono::steady_clock::now() + *options.timeout);
-  }
+        builder(std::move(query), options, std::move(open), execution) {}
 
   Result<std::optional<event::EventBatch>> next() {
     Result<std::optional<event::EventBatch>> batch = [&] {
@@ -56,9 +49,6 @@ struct RunningQuery::Impl {
   }
 
   const std::shared_ptr<const spl2::Expansion> expansion;
-  const QueryOptions options;
-  SpillSpace spill;
-  Execution execution;
   AllocationMeter meter{execution};
   const bool writes;
   LookupSession lookups;

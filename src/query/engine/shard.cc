@@ -1,6 +1,5 @@
 #include "query/engine/shard.h"
 
-#include <chrono>
 #include <memory>
 #include <utility>
 
@@ -9,33 +8,22 @@
 #include "query/engine/run/misread_values.h"
 #include "query/engine/run/parallel.h"
 #include "query/engine/run/pipeline_builder.h"
+#include "query/engine/run/query_execution.h"
 #include "query/engine/run/shard_text.h"
 #include "query/execution/allocation_meter.h"
-#include "query/execution/spill.h"
 #include "query/groups/remote_groups.h"
 
 namespace lynxdb::query {
 namespace {
 
 // Everything that run_shard works with.
-struct ShardRun {
+struct ShardRun : QueryExecution {
   ShardRun(const QueryOptions& query_options, std::shared_ptr<const spl2::Query> query,
            OpenSource open)
-      : options(query_options),
-        spill(options.spill_directory, options.spill_bytes_max),
-        execution(options.memory_limit_bytes, spill, options.cancellation, options.memory_pool),
+      : QueryExecution(query_options),
         lookups(options.tables, nullptr, execution),
-        builder(std::move(query), options, std::move(open), execution) {
-    execution.now_ns = options.now_ns;
-    execution.threads = options.threads;
-    execution.cpu = options.cpu;
-    if (options.timeout)
-      execution.cancellation.set_deadline(std::chrono::steady_clock::now() + *options.timeout);
-  }
+        builder(std::move(query), options, std::move(open), execution) {}
 
-  const QueryOptions options;
-  SpillSpace spill;
-  Execution execution;
   LookupSession lookups;
   PipelineBuilder builder;
 };

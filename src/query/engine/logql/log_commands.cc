@@ -13,9 +13,10 @@
 #include <functional>
 #include "query/engine/logql/arguments.h"
 #include "query/engine/logql/entry_reader.h"
-#include "query/engine/logql/function_transform.h"
+#include "query/engine/logql/row_filter.h"
 #include "query/engine/logql/scan_conditions.h"
 #include "query/engine/logql/translate.h"
+#include "query/engine/rows/from_function.h"
 #include "query/execution/expression_memory.h"
 #include "query/execution/interrupted.h"
 
@@ -135,15 +136,16 @@ class LogqlEntriesCommand final : public LogqlCommand {
   bool is_costly() const override { return true; }
   Result<TransformPtr> build_transform(const CompileContext& context) const override {
     const EntryReader reader = TRY(reader_.at(context.now_ns));
-    return logql_transform([reader, kept = kept_, has_ids = identifies()](event::EventBatch batch) {
-      std::vector<event::Field> made;
-      for (const std::string& name : kept)
-        made.push_back({name, batch.column_or_nulls(name), true});
-      append_entries(reader, has_ids, batch, made);
-      batch.replace_fields(std::move(made));
-      batch.set_ordered(true);
-      return batch;
-    });
+    return make_transform("LogQL",
+                          [reader, kept = kept_, has_ids = identifies()](event::EventBatch batch) {
+                            std::vector<event::Field> made;
+                            for (const std::string& name : kept)
+                              made.push_back({name, batch.column_or_nulls(name), true});
+                            append_entries(reader, has_ids, batch, made);
+                            batch.replace_fields(std::move(made));
+                            batch.set_ordered(true);
+                            return batch;
+                          });
   }
 
  private:
@@ -209,7 +211,7 @@ class LogqlFieldsCommand final : public LogqlCommand {
   spl2::Traits traits() const override { return spl2::UsualTraits::kSetsFields; }
   bool is_repeatable(bool /*has_stored_time*/) const override { return true; }
   Result<TransformPtr> build_transform(const CompileContext& /*context*/) const override {
-    return logql_transform(labels_as_fields);
+    return make_transform("LogQL", labels_as_fields);
   }
 };
 

@@ -13,11 +13,11 @@
 #include "data/event/stream_marks.h"
 #include "platform/base/ascii.h"
 #include "platform/base/numbers.h"
-#include "query/engine/logql/function_transform.h"
 #include "query/engine/parse_query.h"
 #include "query/engine/plan/matched_fields.h"
 #include "query/engine/plan/row_condition.h"
 #include "query/engine/plan/scan_filters.h"
+#include "query/engine/rows/from_function.h"
 #include "query/engine/transforms/mask_kernels.h"
 #include "query/engine/transforms/scalar_condition.h"
 #include "query/execution/interrupted.h"
@@ -367,7 +367,7 @@ std::optional<RowCondition> implied_condition(const logql::LabelFilter& filter,
 
 // For the bounds of row groups. It leaves a condition with parts to the scan.
 TransformPtr implied_transform(const std::shared_ptr<const RowCondition>& condition) {
-  return logql_transform([condition](const event::EventBatch& batch) {
+  return make_transform("LogQL", [condition](const event::EventBatch& batch) {
     RowMask mask(batch.rows(), true);
     if (condition->test != nullptr) condition->test->filter(batch, mask);
     return batch.take(mask.selected());

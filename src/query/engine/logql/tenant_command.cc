@@ -13,7 +13,7 @@
 #include "data/event/label_fields.h"
 #include "data/event/stream_marks.h"
 #include "query/engine/logql/arguments.h"
-#include "query/engine/logql/function_transform.h"
+#include "query/engine/logql/row_filter.h"
 #include "query/logql/stored/event_labels.h"
 
 namespace lynxdb::query {

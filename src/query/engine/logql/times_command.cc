@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "query/engine/logql/arguments.h"
-#include "query/engine/logql/function_transform.h"
+#include "query/engine/logql/row_filter.h"
 
 namespace lynxdb::query {
 namespace {

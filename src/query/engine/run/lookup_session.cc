@@ -90,8 +90,7 @@ TransformPtr lookup_transform(const spl2::LookupCommand& command,
         if (fields.size() > 1 && has_gaps_in_lists(matches, fields))
           execution.hints.add(
               "lookup found several rows and left their empty cells out of the lists, so the lists "
-              "may "
-              "not line up; max=1 keeps only the first row");
+              "may not line up; max=1 keeps only the first row");
         TRY(lookups::set_matched_fields(fields, matches, execution.memory, batch));
         return batch;
       });
