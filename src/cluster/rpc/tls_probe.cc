@@ -10,7 +10,6 @@
 #include <unistd.h>
 
 #include <array>
-#include <memory>
 #include <utility>
 
 #include "cluster/resolve.h"

@@ -6,30 +6,20 @@
 namespace lynxdb::ingest {
 namespace {
 
-// The indexes of a batch, each perhaps several times: rows of one mostly come one after the other.
-template <typename Visit>
-void visit_indexes(const event::EventBatch& batch, const Visit& visit) {
-  const event::ColumnPtr* column = batch.find(event::kIndex);
-  if (column == nullptr) return visit("main");
-  const bool has_codes = (*column)->kind() == event::Kind::kDictionary;
-  const event::Column& names = has_codes ? *(*column)->dictionary() : **column;
-  std::string_view last;
-  for (std::size_t row = 0; row < names.size(); ++row) {
-    const event::ValueView value = names.view(row);
-    const std::string_view name = value.type() == event::Type::kString ? value.as_string() : "main";
-    if (name != last) visit(name);
-    last = name;
-  }
-}
-
-// Those that are not known, each once, in the order of their first events.
+// The indexes of a batch that are not known, each once, in the order of their first events.
 std::vector<std::string> unknown_of(const event::EventBatch& batch,
                                     const IndexLimit::Names& known) {
+  const event::Column* names = batch.column(event::kIndex);
+  if (names != nullptr && names->kind() == event::Kind::kDictionary) names = &*names->dictionary();
   std::vector<std::string> unknown;
   IndexLimit::Names seen;
-  visit_indexes(batch, [&](std::string_view name) {
-    if (!known.contains(name) && seen.emplace(name).second) unknown.emplace_back(name);
-  });
+  std::string_view last;  // Rows of an index mostly come one after the other.
+  for (std::size_t row = 0; row < (names == nullptr ? 1 : names->size()); ++row) {
+    const event::ValueView value = names == nullptr ? event::ValueView() : names->view(row);
+    const std::string_view name = value.type() == event::Type::kString ? value.as_string() : "main";
+    if (std::exchange(last, name) != name && !known.contains(name) && seen.emplace(name).second)
+      unknown.emplace_back(name);
+  }
   return unknown;
 }
 

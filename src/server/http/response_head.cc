@@ -1,6 +1,8 @@
 #include "server/http/response_head.h"
 
+#include <chrono>
 #include <ctime>
+#include <format>
 
 namespace lynxdb::server {
 namespace {
@@ -11,10 +13,8 @@ const std::string& date_text() {
   thread_local std::string text;
   const std::time_t now = std::time(nullptr);
   if (now != made) {
-    std::tm utc{};
-    ::gmtime_r(&now, &utc);
-    char buffer[64];
-    text.assign(buffer, std::strftime(buffer, sizeof buffer, "%a, %d %b %Y %H:%M:%S GMT", &utc));
+    text =
+        std::format("{:%a, %d %b %Y %T} GMT", std::chrono::sys_seconds(std::chrono::seconds(now)));
     made = now;
   }
   return text;

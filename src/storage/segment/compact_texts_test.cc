@@ -95,7 +95,7 @@ class CompactGroup {
       const std::string literal(text(begin).substr(random() % text(begin).size(), 5));
       expect_hits_in(chunks, literal, begin, end, {});
       const auto row = static_cast<std::uint32_t>(random() % batch_.rows());
-      const auto one = decode_row_group(chunks, {&raw_, 1}, nullptr, {&row, 1}).value();
+      const auto one = decode_row_group(chunks, {&raw_, 1}, nullptr, std::span(&row, 1)).value();
       ASSERT_EQ((*one.find(raw_))->view(0).as_string(), text(row));
     }
   }

@@ -29,8 +29,7 @@ class FooterDecoder {
       : in_(body), parts_end_(parts_end), footer_(footer) {}
 
   // The body is a footer of version 1 to 3, a head, or one description of a page.
-  Result<> decode(bool is_grouped);
-  Result<> decode_head();
+  Result<> decode(bool is_grouped, bool is_head);
   Result<> decode_description(RowGroup& group);
 
  private:
@@ -222,31 +221,22 @@ Result<> FooterDecoder::check_stripes() const {
   return {};
 }
 
-Result<> FooterDecoder::decode(bool is_grouped) {
+Result<> FooterDecoder::decode(bool is_grouped, bool is_head) {
   TRY(read_facts());
-  const std::size_t groups = count(20);
+  const std::size_t groups = count(is_head ? 3 : 20);
   footer_.row_groups.reserve(groups);
   for (std::size_t i = 0; i < groups; ++i)
-    footer_.row_groups.push_back(TRY(read_group(is_grouped)));
-  if (in_.failed() || in_.remaining() > 0) return damaged("wrong length");
-  TRY(check_totals());
-  if (is_grouped) TRY(check_stripes());
-  return {};
-}
-
-Result<> FooterDecoder::decode_head() {
-  TRY(read_facts());
-  const std::size_t groups = count(3);
-  footer_.row_groups.reserve(groups);
-  for (std::size_t i = 0; i < groups; ++i) footer_.row_groups.push_back(TRY(read_outline()));
-  TRY(read_pages());
-  for (Section* section : {&footer_.key_index, &footer_.summary}) {
-    section->bytes = TRY(read_range());
-    section->directory = in_.string();
+    footer_.row_groups.push_back(TRY(is_head ? read_outline() : read_group(is_grouped)));
+  if (is_head) {
+    TRY(read_pages());
+    for (Section* section : {&footer_.key_index, &footer_.summary}) {
+      section->bytes = TRY(read_range());
+      section->directory = in_.string();
+    }
   }
   if (in_.failed() || in_.remaining() > 0) return damaged("wrong length");
   TRY(check_totals());
-  return check_stripes();
+  return is_grouped || is_head ? check_stripes() : Result<>();
 }
 
 Result<> FooterDecoder::decode_description(RowGroup& group) {
@@ -315,9 +305,9 @@ Result<Footer> decode_footer(std::string_view bytes, std::uint64_t file_bytes) {
   if (crc != base::crc32c(body)) return damaged("bad checksum");
   Footer footer;
   FooterDecoder decoder(body, file_bytes - bytes.size(), footer);
-  TRY(trailer.ends_with(kPagedSegmentMagic) || trailer.ends_with(kSplitSegmentMagic)
-          ? decoder.decode_head()
-          : decoder.decode(trailer.ends_with(kGroupedSegmentMagic)));
+  const bool is_head =
+      trailer.ends_with(kPagedSegmentMagic) || trailer.ends_with(kSplitSegmentMagic);
+  TRY(decoder.decode(trailer.ends_with(kGroupedSegmentMagic), is_head));
   return footer;
 }
 

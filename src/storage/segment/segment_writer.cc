@@ -44,7 +44,6 @@ struct SegmentWriter::Impl final : ByteSink {
   void add_part(BandPart::Kind kind, std::uint32_t column, std::string bytes);
   Result<> add_chunk(std::uint32_t column, std::string whole);
   Result<> write_band();
-  Result<> add_to_sections(const EventBatch& batch);
   Result<> copy_to_sections(const std::shared_ptr<const SegmentReader>& input,
                             std::size_t row_group);
   std::uint32_t column_number(const std::string& name);
@@ -55,7 +54,6 @@ struct SegmentWriter::Impl final : ByteSink {
   Result<> add_group(RowGroup group);
   // How many rows the next row group may have if some are of `batch`.
   std::size_t rows_max_with(const EventBatch& batch, std::size_t bytes_each);
-  SegmentInfo info() const;
 
   ByteSink& sink;
   WriterOptions options;
@@ -193,12 +191,6 @@ Result<> SegmentWriter::Impl::write_band() {
   return {};
 }
 
-Result<> SegmentWriter::Impl::add_to_sections(const EventBatch& batch) {
-  for (const OpenSection& section : sections)
-    TRY(section.writer->add(footer.row_groups.size(), batch));
-  return {};
-}
-
 Result<> SegmentWriter::Impl::copy_to_sections(const std::shared_ptr<const SegmentReader>& input,
                                                std::size_t row_group) {
   std::optional<EventBatch> batch;
@@ -227,7 +219,10 @@ Result<> SegmentWriter::Impl::write_parts(const EventBatch& batch, RowGroup& gro
                     {.compression = options.compression,
                      .threads = options.threads ? options.threads() : 1,
                      .memories = &template_memories},
-                    [&] { added = add_to_sections(batch); });
+                    [&] {
+                      for (const OpenSection& section : sections)
+                        if (added) added = section.writer->add(footer.row_groups.size(), batch);
+                    });
   TRY(std::move(added));
   LYNXDB_CHECK(fields.size() == batch.field_count());
   for (std::size_t i = 0; i < fields.size(); ++i) {
@@ -317,18 +312,6 @@ Result<> SegmentWriter::Impl::put_tie_breaks(const Column& tie_breaks, RowGroup&
   TRY(add_chunk(column, std::move(encoded.bytes)));
   std::ranges::sort(group.columns, {}, &ColumnChunk::column);
   return {};
-}
-
-SegmentInfo SegmentWriter::Impl::info() const {
-  SegmentInfo info;
-  info.rows = footer.rows;
-  info.size_bytes = size_bytes;
-  info.crc32c = crc;
-  info.time_min_ns = footer.time_min_ns;
-  info.time_max_ns = footer.time_max_ns;
-  info.raw_bytes = footer.raw_bytes;
-  info.row_groups = footer.row_groups.size();
-  return info;
 }
 
 SegmentWriter::SegmentWriter(ByteSink& sink, WriterOptions options)
@@ -443,7 +426,14 @@ Result<SegmentInfo> SegmentWriter::finish(std::vector<OffsetRange> sources) {
   TRY(seal());
   writer.footer.sources = std::move(sources);
   TRY(writer.append(encode_paged_footer(writer.footer, writer.size_bytes)));
-  return writer.info();
+  const Footer& footer = writer.footer;
+  return SegmentInfo{.rows = footer.rows,
+                     .size_bytes = writer.size_bytes,
+                     .crc32c = writer.crc,
+                     .time_min_ns = footer.time_min_ns,
+                     .time_max_ns = footer.time_max_ns,
+                     .raw_bytes = footer.raw_bytes,
+                     .row_groups = footer.row_groups.size()};
 }
 
 std::uint64_t SegmentWriter::rows() const { return impl_->rows; }

@@ -57,21 +57,13 @@ LYNXDB_TARGET_AVX2 void unpack_group_avx2(const char* group, std::uint32_t* out)
 }
 
 using UnpackGroup = void (*)(const char*, std::uint32_t*);
-using UnpackTable = std::array<UnpackGroup, 33>;
-
-template <std::size_t... Width>
-constexpr UnpackTable plain_table(std::index_sequence<Width...>) {
-  return {&unpack_group_plain<Width>...};
-}
-template <std::size_t... Width>
-constexpr UnpackTable avx2_table(std::index_sequence<Width...>) {
-  return {&unpack_group_avx2<Width>...};
-}
 
 UnpackGroup group_unpacker(unsigned width) {
-  static constexpr UnpackTable kPlain = plain_table(std::make_index_sequence<33>());
-  static constexpr UnpackTable kAvx2 = avx2_table(std::make_index_sequence<33>());
-  return base::has_avx2() ? kAvx2[width] : kPlain[width];
+  static constexpr auto kTables = []<std::size_t... Width>(std::index_sequence<Width...>) {
+    using Table = std::array<UnpackGroup, sizeof...(Width)>;
+    return std::pair(Table{&unpack_group_plain<Width>...}, Table{&unpack_group_avx2<Width>...});
+  }(std::make_index_sequence<33>());
+  return base::has_avx2() ? kTables.second[width] : kTables.first[width];
 }
 
 void pack_group(std::span<const std::uint64_t> values, unsigned width, char* out) {

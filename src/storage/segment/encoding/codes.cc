@@ -27,29 +27,6 @@ LYNXDB_TARGET_AVX2 std::uint32_t largest_avx2(std::span<const std::uint32_t> cod
   return largest(codes);
 }
 
-std::size_t count_runs(std::span<const std::uint32_t> codes) {
-  std::size_t runs = codes.empty() ? 0 : 1;
-  for (std::size_t i = 1; i < codes.size(); ++i) runs += codes[i] != codes[i - 1] ? 1 : 0;
-  return runs;
-}
-
-std::string runs_form(std::span<const std::uint32_t> codes) {
-  std::vector<std::int64_t> run_codes;
-  std::vector<std::int64_t> lengths;
-  for (std::size_t i = 0; i < codes.size(); ++i) {
-    if (i == 0 || codes[i] != codes[i - 1]) {
-      run_codes.push_back(codes[i]);
-      lengths.push_back(0);
-    }
-    ++lengths.back();
-  }
-  std::string out(1, static_cast<char>(kRuns));
-  base::put_varint(run_codes.size(), out);
-  put_integers(run_codes, out);
-  put_integers(lengths, out);
-  return out;
-}
-
 std::string packed_form(std::span<const std::uint32_t> codes) {
   std::uint32_t bits = 0;
   for (const std::uint32_t code : codes) bits |= code;
@@ -107,7 +84,8 @@ void put_codes(std::span<const std::uint32_t> codes, std::string& out,
                const NumberOptions& options) {
   std::string best = packed_form(codes);
   if (codes.size() <= kFreeValuesMax && count_runs(codes) <= codes.size() / 8) {
-    std::string runs = runs_form(codes);
+    std::string runs =
+        runs_form(kRuns, codes, [](const auto& all, auto& to) { put_integers(all, to); });
     if (runs.size() < best.size()) best = std::move(runs);
   }
   if (options.allows_residuals()) {
@@ -142,23 +120,14 @@ Result<Codes> Codes::parse(ChunkInput& in, std::size_t count, std::uint64_t limi
   if (in.failed() || runs > count || count > kFreeValuesMax) {
     return corrupt("an impossible number of runs");
   }
-  std::vector<std::int64_t> values = TRY(Integers::take(in, runs));
+  const std::vector<std::int64_t> values = TRY(Integers::take(in, runs));
   for (const std::int64_t value : values) {
     if (value < 0 || static_cast<std::uint64_t>(value) >= limit) {
       return corrupt("a code outside of its dictionary");
     }
     result.run_codes_.push_back(static_cast<std::uint32_t>(value));
   }
-  values = TRY(Integers::take(in, runs));
-  std::size_t end = 0;
-  for (const std::int64_t length : values) {
-    if (length <= 0 || static_cast<std::uint64_t>(length) > count - end) {
-      return corrupt("a run of impossible length");
-    }
-    end += static_cast<std::size_t>(length);
-    result.run_ends_.push_back(static_cast<std::uint32_t>(end));
-  }
-  if (end != count) return corrupt("runs that do not cover all rows");
+  result.run_ends_ = TRY(Integers::take_run_ends(in, runs, count));
   return result;
 }
 

@@ -55,7 +55,7 @@ class Codes {
   std::uint8_t width_ = 0;
   Payload packed_;
   std::vector<std::uint32_t> run_codes_;  // Empty unless stored as runs.
-  std::vector<std::uint32_t> run_ends_;
+  std::vector<std::int64_t> run_ends_;
   std::optional<BytePlanes> planes_;
 };
 

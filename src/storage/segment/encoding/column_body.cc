@@ -223,13 +223,9 @@ Result<ColumnPtr> take_column(ChunkInput& in, std::size_t rows, const WantedRows
 }
 
 Result<ColumnPtr> take_dictionary(ChunkInput& in, std::size_t rows, std::size_t siblings) {
-  const auto type = static_cast<BodyType>(in.fixed<std::uint8_t>());
-  if (in.failed()) return corrupt("ends early");
-  if (type != BodyType::kStrings) return ColumnPtr();
-  const NullRows nulls = TRY(NullRows::parse(in, rows));
-  const Texts texts = TRY(Texts::parse(in, nulls.present(), {}, siblings));
-  if (!texts.has_dictionary()) return ColumnPtr();
-  TextValues entries = TRY(texts.dictionary());
+  const std::optional<Texts> texts = TRY(take_stored_texts(in, rows, siblings)).texts;
+  if (!texts || !texts->has_dictionary()) return ColumnPtr();
+  TextValues entries = TRY(texts->dictionary());
   return Column::strings(std::move(entries.values), owners(entries));
 }
 
@@ -246,20 +242,10 @@ Result<StoredTexts> take_stored_texts(ChunkInput& in, std::size_t rows, std::siz
 namespace {
 
 event::Type value_type(BodyType type) {
-  switch (type) {
-    case BodyType::kNothing:
-      return event::Type::kNull;
-    case BodyType::kBools:
-      return event::Type::kBool;
-    case BodyType::kInts:
-      return event::Type::kInt;
-    case BodyType::kFloats:
-      return event::Type::kFloat;
-    case BodyType::kTimestamps:
-      return event::Type::kTimestamp;
-    default:
-      return event::Type::kList;  // Or several types.
-  }
+  using enum event::Type;
+  // By BodyType. A list stands for several types, too.
+  constexpr std::array kTypes{kNull, kBool, kInt, kFloat, kTimestamp, kString, kList, kList};
+  return kTypes[std::to_underlying(type)];
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 #include <array>
 #include <numeric>
+#include <utility>
 
 #include "storage/segment/encoding/codes.h"
 #include "storage/segment/encoding/column_body.h"
@@ -46,26 +47,12 @@ std::vector<std::uint8_t> fraction_digits(const Column& column,
 
 BodyType body_type(const Column& column) {
   if (column.null_count() >= column.size()) return BodyType::kNothing;
-  switch (column.kind()) {
-    case Kind::kNull:
-      return BodyType::kNothing;
-    case Kind::kBool:
-      return BodyType::kBools;
-    case Kind::kInt:
-      return BodyType::kInts;
-    case Kind::kFloat:
-      return BodyType::kFloats;
-    case Kind::kTimestamp:
-      return BodyType::kTimestamps;
-    case Kind::kString:
-    case Kind::kDictionary:
-      return BodyType::kStrings;
-    case Kind::kList:
-      return BodyType::kLists;
-    case Kind::kMixed:
-      return BodyType::kMixed;
-  }
-  return BodyType::kNothing;
+  using enum BodyType;
+  // By Kind. Plain strings and dictionaries are stored alike.
+  constexpr std::array kByKind{kNothing, kBools,   kInts,  kFloats, kTimestamps,
+                               kStrings, kStrings, kLists, kMixed};
+  static_assert(kByKind.size() == std::to_underlying(Kind::kMixed) + 1);
+  return kByKind[std::to_underlying(column.kind())];
 }
 
 void put_bools(const Column& column, std::span<const std::uint32_t> rows, std::string& out) {

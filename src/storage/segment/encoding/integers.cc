@@ -155,9 +155,15 @@ Result<Integers> Integers::parse_runs(ChunkInput& in, std::size_t count) {
   result.form_ = Form::kRuns;
   result.count_ = count;
   result.values_ = TRY(take(in, runs, true));
-  result.ends_ = TRY(take(in, runs, true));
+  result.ends_ = TRY(take_run_ends(in, runs, count, true));
+  return result;
+}
+
+Result<std::vector<std::int64_t>> Integers::take_run_ends(ChunkInput& in, std::size_t runs,
+                                                          std::size_t count, bool nested) {
+  std::vector<std::int64_t> ends = TRY(take(in, runs, nested));
   std::uint64_t end = 0;
-  for (std::int64_t& length : result.ends_) {
+  for (std::int64_t& length : ends) {
     if (length <= 0 || static_cast<std::uint64_t>(length) > count - end) {
       return corrupt("a run of impossible length");
     }
@@ -165,7 +171,7 @@ Result<Integers> Integers::parse_runs(ChunkInput& in, std::size_t count) {
     length = static_cast<std::int64_t>(end);
   }
   if (end != count) return corrupt("runs that do not cover all rows");
-  return result;
+  return ends;
 }
 
 // --- Blocks --------------------------------------------------------------------------------------

@@ -27,6 +27,33 @@ class Residuals;
 void put_integers(std::span<const std::int64_t> values, std::string& out,
                   const NumberOptions& options = {});
 
+// How many runs of equal values there are.
+template <typename T>
+std::size_t count_runs(std::span<const T> values) {
+  std::size_t runs = values.empty() ? 0 : 1;
+  for (std::size_t i = 1; i < values.size(); ++i) runs += values[i] != values[i - 1] ? 1 : 0;
+  return runs;
+}
+
+// `form`, the number of runs, and then their values and their lengths as `put` writes them.
+template <typename T>
+std::string runs_form(std::uint8_t form, std::span<const T> values, const auto& put) {
+  std::vector<std::int64_t> run_values;
+  std::vector<std::int64_t> lengths;
+  for (std::size_t i = 0; i < values.size(); ++i) {
+    if (i == 0 || values[i] != values[i - 1]) {
+      run_values.push_back(values[i]);
+      lengths.push_back(0);
+    }
+    ++lengths.back();
+  }
+  std::string out(1, static_cast<char>(form));
+  base::put_varint(run_values.size(), out);
+  put(run_values, out);
+  put(lengths, out);
+  return out;
+}
+
 // An encoded run, checked as far as its layout goes. Borrows its bytes. Belongs to one thread.
 class Integers {
  public:
@@ -36,6 +63,10 @@ class Integers {
   // The values of a short run that parsing itself needs, which stays in the head.
   static Result<std::vector<std::int64_t>> take(ChunkInput& in, std::size_t count,
                                                 bool nested = false);
+
+  // Takes the lengths of `runs` runs of `count` values in all, and gives where each run ends.
+  static Result<std::vector<std::int64_t>> take_run_ends(ChunkInput& in, std::size_t runs,
+                                                         std::size_t count, bool nested = false);
 
   std::size_t size() const { return count_; }
   // All values; `out` has room for size().

@@ -175,29 +175,6 @@ std::string blocks(const Scaled& from, std::uint8_t form) {
 
 void put_simple(Values values, std::string& out);
 
-std::size_t count_runs(Values values) {
-  std::size_t runs = 1;
-  for (std::size_t i = 1; i < values.size(); ++i) runs += values[i] != values[i - 1] ? 1 : 0;
-  return runs;
-}
-
-std::string runs_form(Values values) {
-  std::vector<std::int64_t> run_values;
-  std::vector<std::int64_t> lengths;
-  for (std::size_t i = 0; i < values.size(); ++i) {
-    if (i == 0 || values[i] != values[i - 1]) {
-      run_values.push_back(values[i]);
-      lengths.push_back(0);
-    }
-    ++lengths.back();
-  }
-  std::string out(1, static_cast<char>(kRunsForm));
-  base::put_varint(run_values.size(), out);
-  put_simple(run_values, out);
-  put_simple(lengths, out);
-  return out;
-}
-
 // Empty when there are more than `distinct_max` values, or its codes alone take `bytes_max`.
 std::string dictionary_form(Values values, std::size_t distinct_max, std::size_t bytes_max) {
   constexpr std::size_t kSlots = 4 * kDistinctMax;
@@ -265,7 +242,8 @@ void put_integers(Values values, std::string& out, const NumberOptions& options)
   constexpr std::size_t kWorthTrying = 64;
   if (best.size() > kWorthTrying && values.size() <= kFreeValuesMax) {
     if (count_runs(values) <= values.size() / 4) {
-      if (std::string runs = runs_form(values); runs.size() < best.size()) best = std::move(runs);
+      if (std::string runs = runs_form(kRunsForm, values, put_simple); runs.size() < best.size())
+        best = std::move(runs);
     }
     // Frames are read faster: a dictionary must be worth it.
     const std::size_t bytes_max = best.size() / 10 * 9;

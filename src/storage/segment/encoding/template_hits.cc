@@ -315,17 +315,7 @@ Result<TextHits> row_hits(const TemplateLayout& layout, std::span<const std::uin
                           std::span<const std::uint32_t> rows) {
   // Each costs a pass over all rows, and one over all templates.
   constexpr std::size_t kSlotsAloneMax = 4;
-  TextHits hits = TextHits::zeros(codes.size());
-  if (common.any()) {
-    const auto look_up = [codes](const std::uint8_t* of_template, std::uint8_t* of_row) {
-      for (const std::uint32_t code : codes) *of_row++ = of_template[code];
-    };
-    look_up(common.text.data(), hits.text.data());
-    if (common.json == common.text)
-      hits.json = hits.text;
-    else
-      look_up(common.json.data(), hits.json.data());
-  }
+  TextHits hits = common.any() ? common.of_codes(codes) : TextHits::zeros(codes.size());
   std::vector<SlotHits> sources(layout.specs.size());
   std::vector<std::uint8_t> is_left(layout.specs.size());
   std::size_t slots_alone = 0;

@@ -89,26 +89,19 @@ void TemplateLayout::count_values(std::span<const std::uint32_t> of_codes, Count
   }
 }
 
-Result<void> TemplateLayout::check_counts(const Counts& used) const {
-  for (std::size_t slot = 0; slot < specs.size(); ++slot) {
-    if (values[slot] && values[slot]->size() != used[slot]) {
-      return corrupt("a slot with another number of values than its templates use");
-    }
-  }
-  return {};
-}
-
 Result<std::span<const std::uint32_t>> TemplateLayout::first_codes(std::size_t rows) const {
   if (known_codes.size() < rows) known_codes = TRY(codes.first(rows));
   return std::span<const std::uint32_t>(known_codes).first(rows);
 }
 
 Result<std::span<const std::uint32_t>> TemplateLayout::checked_codes() const {
-  const std::span<const std::uint32_t> all = TRY(all_codes());
+  const std::span<const std::uint32_t> all = TRY(first_codes(codes.size()));
   if (are_counts_checked) return all;
   Counts used(specs.size());
   count_values(all, used);
-  TRY(check_counts(used));
+  for (std::size_t slot = 0; slot < specs.size(); ++slot)
+    if (values[slot] && values[slot]->size() != used[slot])
+      return corrupt("a slot with another number of values than its templates use");
   are_counts_checked = true;
   return all;
 }

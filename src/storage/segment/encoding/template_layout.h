@@ -43,13 +43,10 @@ struct TemplateLayout : TemplateTable {
   SlotLists slots_among(std::span<const std::uint8_t> wanted) const;
   // Adds the stored values that rows of these templates use.
   void count_values(std::span<const std::uint32_t> of_codes, Counts& counts) const;
-  // Errors: kCorruption unless each slot has as many values as all rows use.
-  Result<void> check_counts(const Counts& used) const;
   // The templates of the first `rows`. Kept for the next word and for the rows that were found,
   // and valid until more are asked for.
   Result<std::span<const std::uint32_t>> first_codes(std::size_t rows) const;
-  Result<std::span<const std::uint32_t>> all_codes() const { return first_codes(codes.size()); }
-  // The same after that check.
+  // Those of all rows. Errors: kCorruption unless each slot has as many values as they use.
   Result<std::span<const std::uint32_t>> checked_codes() const;
   // Of each slot, the values that `rows` (ascending) show. The i-th is written as
   // `views[numbers[i]]`, which is its template or a window of it. Other values are not read.

@@ -287,12 +287,10 @@ void store_repeated_ids_as_text(FilledSlot& slot, Compression compression) {
   if (!distinct || 2 * distinct->entries.size() >= ids.size())
     return;  // Digits take twice the room.
 
-  const char* const digits =
-      slot.spec.kind == SlotKind::kHex ? "0123456789abcdef" : "0123456789ABCDEF";
-  const auto text = std::make_shared<std::string>();
+  const auto text = std::make_shared<std::string>(2 * size * distinct->entries.size(), '0');
+  char* at = text->data();
   for (const std::string_view entry : distinct->entries)
-    for (const char byte : entry)
-      text->append({digits[static_cast<unsigned char>(byte) >> 4U], digits[byte & 15]});
+    at = slot_text::put_hex(entry.data(), size, hex_ten(slot.spec.kind), at);
   for (std::size_t i = 0; i < ids.size(); ++i)
     ids[i] = std::string_view(*text).substr(2 * size * distinct->codes[i], 2 * size);
   FilledSlot as_text{{.kind = SlotKind::kText}, {}};

@@ -228,8 +228,6 @@ std::optional<std::int64_t> exact_minute(std::string_view text) {
 }
 
 std::optional<std::int64_t> exact_seconds(std::string_view text, unsigned fraction_digits) {
-  static constexpr std::array<std::int64_t, kTimeDigitsMax + 1> kUnitNs = {
-      1'000'000'000, 100'000'000, 10'000'000, 1'000'000, 100'000, 10'000, 1'000, 100, 10, 1};
   // A leap second has no time of its own.
   if (!has_form(text, ":00") || text[1] > '5' || text.back() != 'Z') return std::nullopt;
   if (fraction_digits > 0 && text[3] != '.') return std::nullopt;
@@ -238,7 +236,8 @@ std::optional<std::int64_t> exact_seconds(std::string_view text, unsigned fracti
     if (!is_digit(c)) return std::nullopt;
     units = units * 10 + (c - '0');
   }
-  return units * kUnitNs[fraction_digits];
+  return units *
+         static_cast<std::int64_t>(slot_text::kPowersOfTen[kTimeDigitsMax - fraction_digits]);
 }
 
 }  // namespace lynxdb::segment

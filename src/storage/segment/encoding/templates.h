@@ -60,13 +60,12 @@ class Templates {
                         std::span<const TextHits* const> siblings,
                         std::span<const std::uint32_t> rows) const;
 
-  const TemplateLayout& layout() const;
+  const TemplateLayout& layout() const { return *layout_; }
 
  private:
-  class Impl;
-  explicit Templates(std::shared_ptr<const Impl> impl) : impl_(std::move(impl)) {}
+  explicit Templates(std::shared_ptr<const TemplateLayout> layout) : layout_(std::move(layout)) {}
 
-  std::shared_ptr<const Impl> impl_;
+  std::shared_ptr<const TemplateLayout> layout_;
 };
 
 }  // namespace lynxdb::segment

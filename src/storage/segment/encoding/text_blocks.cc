@@ -146,7 +146,7 @@ Result<TextBlocks> TextBlocks::parse(ChunkInput& in, std::size_t count) {
     return corrupt("an impossible number of text blocks");
   }
   result.block_rows_ = TRY(Integers::take(in, blocks));
-  std::size_t text_bytes = 0;
+  std::size_t& text_bytes = result.text_bytes_;
   std::uint64_t rows = 0;
   for (const std::int64_t block_rows : result.block_rows_) {
     if (block_rows <= 0 || static_cast<std::uint64_t>(block_rows) > count - rows) {
@@ -162,25 +162,13 @@ Result<TextBlocks> TextBlocks::parse(ChunkInput& in, std::size_t count) {
   return result;
 }
 
-Result<std::vector<std::int64_t>> TextBlocks::checked_lengths() const {
-  std::vector<std::int64_t> lengths(lengths_.size());
-  TRY(lengths_.decode(lengths));
-  for (const std::int64_t length : lengths) {
-    if (length < 0) return corrupt("a string of negative length");
-  }
-  return lengths;
-}
-
-std::size_t TextBlocks::text_bytes() const {
-  std::size_t bytes = 0;
-  for (const CompressedBlock& block : blocks_) bytes += block.size;
-  return bytes;
-}
-
 Result<TextValues> TextBlocks::all(const Visit& visit) const {
   for (const CompressedBlock& block : blocks_) block.stored.want();
-  const std::vector<std::int64_t> lengths = TRY(checked_lengths());
-  const std::shared_ptr<char[]> room = room_for(text_bytes());
+  std::vector<std::int64_t> lengths(lengths_.size());
+  TRY(lengths_.decode(lengths));
+  for (const std::int64_t length : lengths)
+    if (length < 0) return corrupt("a string of negative length");
+  const std::shared_ptr<char[]> room = room_for(text_bytes_);
   TextValues result{std::vector<std::string_view>(lengths.size()), room};
   char* text = room.get();
   std::size_t row = 0;

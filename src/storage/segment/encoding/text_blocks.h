@@ -42,12 +42,11 @@ class TextBlocks {
 
  private:
   explicit TextBlocks(Integers lengths) : lengths_(std::move(lengths)) {}
-  Result<std::vector<std::int64_t>> checked_lengths() const;
-  std::size_t text_bytes() const;
 
   Integers lengths_;
   std::vector<std::int64_t> block_rows_;
   std::vector<CompressedBlock> blocks_;
+  std::size_t text_bytes_ = 0;
   Alphabet alphabet_ = kAnyAlphabet;
 };
 

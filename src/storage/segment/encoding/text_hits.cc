@@ -77,14 +77,12 @@ std::uint64_t carried(std::uint64_t begun, std::uint64_t possible) {
 }
 
 // Bytes outside of ASCII are written as they are, or not: that is not for us to know.
-constexpr std::array<bool, 256> make_special_in_json() {
+constexpr std::array<bool, 256> kSpecialInJson = [] {
   std::array<bool, 256> special{};
   for (std::size_t c = 0; c < special.size(); ++c)
     special[c] = c == '"' || c == '\\' || c < 0x20 || c >= 0x7f;
   return special;
-}
-
-constexpr std::array<bool, 256> kSpecialInJson = make_special_in_json();
+}();
 
 bool is_special_in_json(char c) { return kSpecialInJson[static_cast<unsigned char>(c)]; }
 
@@ -177,6 +175,20 @@ bool TextHits::any() const {
                              std::memchr(hits.data(), kMayHold, hits.size()) != nullptr);
   };
   return has_one(json) || has_one(text);
+}
+
+TextHits TextHits::of_codes(std::span<const std::uint32_t> codes) const {
+  TextHits hits = zeros(codes.size());
+  // Bytes may alias anything, so the vectors are looked into only once.
+  const auto look_up = [codes](const std::uint8_t* of_entry, std::uint8_t* of_row) {
+    for (const std::uint32_t code : codes) *of_row++ = of_entry[code];
+  };
+  look_up(text.data(), hits.text.data());
+  if (json == text)
+    hits.json = hits.text;
+  else
+    look_up(json.data(), hits.json.data());
+  return hits;
 }
 
 LiteralQuery::LiteralQuery(std::string_view literal, base::LetterCase letter_case)

@@ -50,6 +50,8 @@ struct TextHits {
     return {std::vector<std::uint8_t>(values), std::vector<std::uint8_t>(values)};
   }
   bool any() const;
+  // The hits of values that are codes for these.
+  TextHits of_codes(std::span<const std::uint32_t> codes) const;
 };
 
 // Where a literal may cross the ends of a slot's value. Bit i stands for its first i bytes (i > 0).

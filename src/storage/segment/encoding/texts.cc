@@ -197,11 +197,8 @@ Result<TextValues> Texts::all(const Siblings& siblings) const {
   if (blocks_) return blocks_->all();
   if (serials_ != nullptr) return serials_->all();
   if (templates_ != nullptr) return templates_->all(siblings);
-  TextValues entries = TRY(dictionary());
-  const std::vector<std::uint32_t> codes = TRY(codes_->all());
-  TextValues result{std::vector<std::string_view>(codes.size()), std::move(entries.owner)};
-  for (std::size_t i = 0; i < codes.size(); ++i) result.values[i] = entries.values[codes[i]];
-  return result;
+  const TextValues entries = TRY(dictionary());
+  return entries.at(TRY(codes_->all()));
 }
 
 // Decodes no more entries than the rows use, unless these are so many that finding out which costs
@@ -213,10 +210,9 @@ Result<TextValues> Texts::at(std::span<const std::uint32_t> rows, const Siblings
   if (templates_ != nullptr) return templates_->at(rows, siblings);
   std::vector<std::uint32_t> codes = TRY(codes_->at(rows));
   const bool most = rows.size() >= std::max(codes_->size() / 16, entry_count_ / 6);
-  TextValues entries = TRY(most ? dictionary() : entries_->at(renumber(codes, entry_count_), {}));
-  TextValues result{std::vector<std::string_view>(codes.size()), std::move(entries.owner)};
-  for (std::size_t i = 0; i < codes.size(); ++i) result.values[i] = entries.values[codes[i]];
-  return result;
+  const TextValues entries =
+      TRY(most ? dictionary() : entries_->at(renumber(codes, entry_count_), {}));
+  return entries.at(codes);
 }
 
 std::optional<TextValues> Texts::kept_at(std::span<const std::uint32_t> rows) const {
@@ -313,16 +309,7 @@ Result<TextHits> Texts::hits(const LiteralQuery& query, Stretch stretch,
   const std::vector<std::uint32_t> decoded =
       TRY(picks ? codes_->at(places(stretch)) : codes_->first(stretch.end));
   const auto codes = std::span(decoded).subspan(picks ? 0 : stretch.begin, stretch.size());
-  TextHits hits = TextHits::zeros(stretch.size());
-  // Bytes may alias anything, so the vectors are looked into only once.
-  const auto look_up = [codes](const std::uint8_t* of_entry, std::uint8_t* of_row) {
-    for (const std::uint32_t code : codes) *of_row++ = of_entry[code];
-  };
-  look_up(entries.text.data(), hits.text.data());
-  if (entries.json == entries.text)
-    hits.json = hits.text;
-  else
-    look_up(entries.json.data(), hits.json.data());
+  TextHits hits = entries.of_codes(codes);
   return hits.any() ? std::move(hits) : TextHits::none();
 }
 

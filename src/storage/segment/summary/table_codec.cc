@@ -6,6 +6,7 @@
 
 #include "data/event/attached_fields.h"
 #include "platform/base/bytes.h"
+#include "platform/base/field_codec.h"
 #include "platform/base/hash.h"
 #include "storage/segment/encoding/compression.h"
 #include "storage/segment/summary/label_kinds.h"
@@ -262,9 +263,7 @@ std::uint64_t StoredTable::size_bytes() const {
 EncodedSummary encode_summary(std::span<const Table> tables, const Footer& footer,
                               const std::optional<CopyTimes>& copies) {
   EncodedSummary out;
-  const auto put = [&](auto number) {
-    base::put_varint(static_cast<std::uint64_t>(number), out.directory);
-  };
+  base::FieldWriter put{out.directory};
   const ListedNames listed(tables.empty() ? nullptr : tables.front().find(event::kAttachedNames));
   put(copies ? kVersionWithCopies : kSummaryVersion);
   put(copies ? !copies->streams.empty() : listed.has_pushed);
@@ -273,9 +272,7 @@ EncodedSummary encode_summary(std::span<const Table> tables, const Footer& foote
   put(tables.size());
   for (const Table& table : tables) {
     put(std::ranges::find(kPeriodMinutes, table.minutes) - kPeriodMinutes.begin());
-    put(table.cells.size());
-    put(table.sets);
-    put(table.labels.size());
+    put(table.cells.size(), table.sets, table.labels.size());
     for (const Label& label : table.labels) {
       put(std::ranges::find(footer.columns, label.name) - footer.columns.begin());
       put_label(label, out);

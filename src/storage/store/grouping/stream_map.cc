@@ -4,26 +4,13 @@
 #include <numeric>
 #include <utility>
 
+#include "storage/segment/summary/numbering.h"
+
 namespace lynxdb::storage {
 namespace {
 
 // Shapes are numbered from 0. A cluster lists the shape of each of its sampled rows.
 using ShapeCluster = std::vector<std::uint32_t>;
-
-// Numbers values in the order of their first appearance.
-class HashNumbers {
- public:
-  std::uint32_t of(std::uint64_t hash) {
-    const auto [entry, is_new] = numbers_.try_emplace(hash, hashes_.size());
-    if (is_new) hashes_.push_back(hash);
-    return entry->second;
-  }
-  const std::vector<std::uint64_t>& hashes() const { return hashes_; }
-
- private:
-  std::unordered_map<std::uint64_t, std::uint32_t> numbers_;
-  std::vector<std::uint64_t> hashes_;
-};
 
 // Largest first, each cluster joins an earlier one that has the shapes of half of its rows.
 // Returns the new number of each.
@@ -80,8 +67,8 @@ StreamNumbers pack_streams(std::span<const std::size_t> rows, std::span<const st
 }
 
 StreamMap::StreamMap(std::span<const KeyedShape> sample, std::size_t rows_min) {
-  HashNumbers keys;
-  HashNumbers shapes;
+  segment::summary::Numbering<std::uint64_t> keys;
+  segment::summary::Numbering<std::uint64_t> shapes;
   std::vector<ShapeCluster> clusters;
   for (const KeyedShape& row : sample) {
     const std::uint32_t key = keys.of(row.key);
@@ -93,7 +80,7 @@ StreamMap::StreamMap(std::span<const KeyedShape> sample, std::size_t rows_min) {
   // Hosts with a few rows each first form several clusters for each program.
   constexpr int kRoundsMax = 4;
   for (int round = 0; round < kRoundsMax; ++round) {
-    const std::vector<std::uint32_t> numbers = join_similar(clusters, shapes.hashes().size());
+    const std::vector<std::uint32_t> numbers = join_similar(clusters, shapes.keys().size());
     for (std::uint32_t& cluster : cluster_of) cluster = numbers[cluster];
     if (clusters.size() == numbers.size()) break;
   }
@@ -110,10 +97,10 @@ StreamMap::StreamMap(std::span<const KeyedShape> sample, std::size_t rows_min) {
   std::iota(order.begin(), order.end(), 0U);
   const StreamNumbers streams = pack_streams(rows, order, rows_min);
   for (std::size_t key = 0; key < cluster_of.size(); ++key)
-    keys_.emplace(keys.hashes()[key], streams[cluster_of[key]]);
+    keys_.emplace(keys.keys()[key], streams[cluster_of[key]]);
   for (std::size_t i = 0; i < clusters.size(); ++i)
     for (const std::uint32_t shape : clusters[i])
-      shapes_.try_emplace(shapes.hashes()[shape], streams[i]);
+      shapes_.try_emplace(shapes.keys()[shape], streams[i]);
   const bool has_shared = std::ranges::min(rows) < rows_min;
   rest_ = static_cast<std::uint8_t>(std::ranges::max(streams) + (has_shared ? 0 : 1));
 }

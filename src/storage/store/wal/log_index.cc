@@ -42,9 +42,7 @@ std::optional<LogRun> LogIndex::find(metadata::PartitionId partition,
   const auto found = logs_.find(partition);
   if (found == logs_.end()) return std::nullopt;
   const std::deque<LogRun>& runs = found->second.runs;
-  const auto run =
-      std::upper_bound(runs.begin(), runs.end(), offset,
-                       [](metadata::Offset at, const LogRun& one) { return at < one.end; });
+  const auto run = std::ranges::upper_bound(runs, offset, {}, &LogRun::end);
   if (run == runs.end() || run->base > offset) return std::nullopt;
   return *run;
 }
@@ -67,9 +65,7 @@ std::optional<std::uint64_t> LogIndex::first_needed(const OffsetEnds& trimmable)
   for (const auto& [partition, log] : logs_) {
     const auto border = trimmable.find(partition);
     const metadata::Offset free_below = border == trimmable.end() ? 0 : border->second;
-    const auto needed =
-        std::upper_bound(log.runs.begin(), log.runs.end(), free_below,
-                         [](metadata::Offset at, const LogRun& one) { return at < one.end; });
+    const auto needed = std::ranges::upper_bound(log.runs, free_below, {}, &LogRun::end);
     if (needed != log.runs.end()) first = std::min(first.value_or(needed->file), needed->file);
   }
   return first;

@@ -59,10 +59,7 @@ Result<> LogReader::open_window(const std::string& path, std::uint64_t file,
   window.begin = begin_bytes;
   window.salt = TRY(salt_of(*TRY(files_.open(path, io::OpenMode::kRead))));
   window.used = ++uses_;
-  if (windows_.size() < kWindows) {
-    windows_.push_back(std::move(window));
-    return {};
-  }
+  if (windows_.size() < kWindows) windows_.emplace_back();
   *std::ranges::min_element(windows_, {}, &Window::used) = std::move(window);
   return {};
 }

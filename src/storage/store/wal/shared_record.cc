@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <ranges>
 #include <utility>
 
 #include "platform/base/bytes.h"
@@ -107,10 +108,7 @@ Result<WalBatch> decode_slice_of(std::string_view bytes, metadata::PartitionId p
 Result<std::vector<metadata::PartitionId>> partitions_in_shared_record(std::string_view bytes) {
   base::ByteReader in(bytes);
   const std::vector<std::string_view> records = TRY(take_slice_records(in));
-  std::vector<metadata::PartitionId> partitions;
-  partitions.reserve(records.size());
-  for (const std::string_view record : records) partitions.push_back(partition_of_slice(record));
-  return partitions;
+  return records | std::views::transform(partition_of_slice) | std::ranges::to<std::vector>();
 }
 
 Result<std::vector<WalRecord>> decode_wal_records(std::uint8_t type, std::string_view bytes) {
@@ -120,9 +118,7 @@ Result<std::vector<WalRecord>> decode_wal_records(std::uint8_t type, std::string
     records.push_back(TRY(decode_wal_record(type, bytes)));
     return records;
   }
-  std::vector<WalBatch> batches = TRY(decode_shared_record(bytes));
-  records.reserve(batches.size());
-  for (WalBatch& batch : batches) records.emplace_back(std::move(batch));
+  records.append_range(TRY(decode_shared_record(bytes)) | std::views::as_rvalue);
   return records;
 }
 
