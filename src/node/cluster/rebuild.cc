@@ -22,7 +22,6 @@ namespace {
 
 using StoredObjects = std::unordered_map<std::string, io::ObjectInfo>;
 
-// Of the objects whose keys begin alike, page by page.
 // Keys are PREFIX/CLUSTER/...: a cluster that was rebuilt before has those of several.
 std::string_view cluster_prefix(std::string_view key) {
   const std::size_t second = key.find('/', key.find('/') + 1);

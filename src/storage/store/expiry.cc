@@ -128,7 +128,6 @@ Result<> Expiry::delete_segments(std::span<const metadata::SegmentPtr> segments,
     dropped_segments_ += some.size();
     base::reached<"retention: segments dropped">();
     garbage_.add((*after)->version, std::move(keys));
-    loss.reason = reason;
     options_.on_deletion(loss, some.size());
   }
   return {};
