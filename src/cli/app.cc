@@ -106,7 +106,6 @@ bool reads_as_query(std::span<const std::string> arguments, std::size_t position
 std::vector<std::string_view> all_command_names() {
   std::vector<std::string_view> names;
   for (const Command* command : commands()) names.push_back(command->name);
-  names.insert(names.end(), unbuilt_commands().begin(), unbuilt_commands().end());
   return names;
 }
 
@@ -146,10 +145,6 @@ Request without_command(const StandardStreams& streams, std::vector<std::string>
 }
 
 Error unknown_command(std::string_view word) {
-  if (std::ranges::contains(unbuilt_commands(), word))
-    return Error{ErrorCode::kInvalidArgument,
-                 "command '" + std::string(word) + "' is not part of this build",
-                 "see lynxdb help for those that are"};
   Error error{ErrorCode::kInvalidArgument, "unknown command '" + std::string(word) + "'"};
   const std::vector<std::string_view> names = all_command_names();
   if (const auto nearest = base::suggest(word, names))
@@ -171,13 +166,12 @@ Result<Request> understand(const StandardStreams& streams, std::vector<std::stri
     request.arguments = std::move(arguments);
     return request;
   }
-  const bool is_unbuilt = std::ranges::contains(unbuilt_commands(), word);
   const auto nearest = base::suggest(word, kNamesForTypos);
   // `lynxdb ingst app.log` is no search for "ingst".
   const bool is_query = has_input(streams, arguments) ||
                         (!nearest && has_file_behind(arguments, *position)) ||
                         reads_as_query(arguments, *position);
-  if (is_unbuilt || !is_query) {
+  if (!is_query) {
     if (auto flag = misspelt_flag(std::span(arguments).first(*position))) return *std::move(flag);
     return unknown_command(word);
   }

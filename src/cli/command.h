@@ -88,9 +88,6 @@ std::span<const Command* const> commands();
 // By name or alias; null when there is none.
 const Command* find_command(std::string_view word);
 
-// Commands of later releases: they answer with an error that says so.
-std::span<const std::string_view> unbuilt_commands();
-
 struct FlagHelp {
   std::string usage;  // "-s, --since DURATION"; indented if there is no short name.
   std::string description;

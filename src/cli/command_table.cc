@@ -48,9 +48,6 @@ constexpr CommandGroup kCommandGroups[] = {
     {"Other", kOtherGroup},
 };
 
-constexpr auto kUnbuilt = std::to_array<std::string_view>(
-    {"install", "uninstall", "ui", "open", "share", "init", "upgrade"});
-
 std::string flag_usage(const FlagSet::Flag& flag) {
   std::string names = fmt::format("{}", fmt::join(std::views::reverse(flag.names), ", "));
   if (flag.names.size() == 1) names.insert(0, "    ");
@@ -119,8 +116,6 @@ const Command* find_command(std::string_view word) {
       return command;
   return nullptr;
 }
-
-std::span<const std::string_view> unbuilt_commands() { return kUnbuilt; }
 
 std::vector<FlagHelp> flag_help(void (*declare_flags)(FlagSet&, Arguments&)) {
   Arguments unused;

@@ -90,7 +90,10 @@ run qurey '*'
 expect_code 2; expect_err "error: unknown command 'qurey'
 hint: did you mean query?"
 run install
-expect_code 2; expect_err_has "command 'install' is not part of this build"
+expect_code 2; expect_err_has "unknown command 'install'"
+printf 'upgrade done\nidle\n' > words.log
+run upgrade words.log --format raw
+expect_code 0; expect_out 'upgrade done'
 
 run version x
 expect_code 2; expect_err_has 'version takes no arguments'
