@@ -157,6 +157,25 @@ TEST_F(AutomaticPortTest, RevocationAppliesToOpenConnections) {
   EXPECT_TRUE(delivers(*stream));
 }
 
+TEST_F(AutomaticPortTest, NothingMoreIsSentToARevokedNode) {
+  listen(material(server_, {&server_, &peer_}));
+  const ClusterTlsPtr tls = tls_with(material(peer_, {&server_, &peer_, &stranger_}));
+  const auto calls = calls_with(tls);
+  const auto stream = stream_with(tls);
+  ASSERT_TRUE(is_served(*calls));
+  ASSERT_TRUE(delivers(*stream));
+
+  set(tls, material(peer_, {&server_, &peer_}));
+  EXPECT_TRUE(is_served(*calls)) << "another node was revoked";
+  EXPECT_TRUE(delivers(*stream));
+
+  const std::uint64_t breaks = stream->breaks();
+  set(tls, material(peer_, {&peer_}));
+  EXPECT_FALSE(is_served(*calls));
+  // Each failed attempt counts as two breaks, so these are more than the two revocations cause.
+  EXPECT_TRUE(eventually([&] { return stream->breaks() > breaks + 4; }));
+}
+
 // Nodes that are short of CPU never reconnect if they keep abandoning their handshakes.
 TEST_F(AutomaticPortTest, AHandshakeGetsLongerThanAPlainAttempt) {
   // The kernel completes connections to it, and nobody answers them.

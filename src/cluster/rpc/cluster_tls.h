@@ -1,6 +1,7 @@
 // Mutual TLS on the cluster port: what a node shows, and whom it believes.
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <cstdint>
@@ -37,12 +38,19 @@ struct TlsMaterial {
   // The rest is for automatic TLS, where `authorities` holds the nodes' own certificates.
   bool is_automatic = false;
   std::set<std::string> trusted_ids{};                  // Of `authorities`; see node_certificate.h.
-  std::chrono::steady_clock::time_point dials_since{};  // When `key` last changed.
+  std::chrono::steady_clock::time_point dials_since{};  // When outdates() was last true.
+
+  // Whether a connection that was opened with `earlier` must be opened again: the other node will
+  // soon refuse its key, or may have shown a certificate that is now revoked.
+  bool outdates(const TlsMaterial& earlier) const {
+    return is_automatic &&
+           (key != earlier.key || !std::ranges::includes(trusted_ids, earlier.trusted_ids));
+  }
 };
 using TlsMaterialPtr = std::shared_ptr<const TlsMaterial>;
 
 // Thread-safe. Whoever opens or takes a connection asks for what counts now; connections that are
-// open go on with what they began with.
+// open go on with what they began with, unless TlsMaterial::outdates() that.
 class ClusterTls {
  public:
   ClusterTls(ClusterTlsFiles files, TlsMaterialPtr material)

@@ -135,9 +135,8 @@ void AutomaticTls::update(const std::function<void(Shared&)>& change) {
   cluster::TlsMaterial material = shared_.keyring->material();
   const cluster::TlsMaterialPtr before = tls_->now();
   if (before != nullptr) {
-    const bool has_same_key = before->key == material.key;
-    if (has_same_key && before->trusted_ids == material.trusted_ids) return;
-    material.dials_since = has_same_key ? before->dials_since : base::steady_now();
+    if (before->key == material.key && before->trusted_ids == material.trusted_ids) return;
+    material.dials_since = material.outdates(*before) ? base::steady_now() : before->dials_since;
   }
   tls_->set(std::make_shared<const cluster::TlsMaterial>(std::move(material)));
 }

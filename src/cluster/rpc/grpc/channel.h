@@ -80,9 +80,8 @@ inline TlsMaterialPtr material_of(const ClusterTlsPtr& tls) {
   return tls == nullptr ? nullptr : tls->now();
 }
 
-// Whether the other node will soon refuse a connection that was opened with `used`.
 inline bool must_redial(const TlsMaterialPtr& used, const TlsMaterialPtr& now) {
-  return used != now && now->is_automatic && used->key != now->key;
+  return used != now && now->outdates(*used);
 }
 
 // The channels for the successive attempts of one stream. For one thread.
