@@ -621,6 +621,35 @@ TEST_F(Maintaining, RestoredEventsDoNotStandInForThoseOfAnotherGroup) {
   EXPECT_EQ(read(), model);
 }
 
+TEST_F(Maintaining, AQueryThatIsOvertakenByAReplacementIsCompleteOrFails) {
+  add(1, "a");
+  store_all();
+  add(1, "a");
+  const storage::ReadView planned = node.store->read_view();
+  const metadata::View old = stored();
+  const auto count = [&]() -> Result<std::int64_t> {
+    query::SpillSpace spill("", 0);
+    query::Execution execution(std::size_t{1} << 30U, spill);
+    const query::SourcePtr source = TRY(open_pinned_view(
+        *this, {},
+        {planned.state(), old, views::make_layout(old.current.queries).value(),
+         scan::log_end(planned), node.clock.wall_ns(), *node.segments, event_scans(*this, {})},
+        {}, execution));
+    std::int64_t sum = 0;
+    while (const auto rows = source->next().value())
+      for (std::size_t row = 0; row < rows->rows(); ++row)
+        sum += (*rows->find("count"))->view(row).as_int();
+    return sum;
+  };
+  store_all();
+  rebuild("| timechart span=1h count");
+  EXPECT_EQ(count().value(), 2);
+  lose_segment(1);
+  const Result<std::int64_t> late = count();
+  ASSERT_FALSE(late.has_value());
+  EXPECT_EQ(late.error().code, ErrorCode::kUnavailable);
+}
+
 TEST_F(Maintaining, AnUndropBetweenTheScansOfARecountRepeatsIt) {
   add(1, "a");
   store_all();

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <utility>
 
 #include "platform/base/runtime.h"
@@ -13,6 +14,12 @@
 
 namespace lynxdb::materializer {
 namespace {
+
+// Also counts segments that were both added and removed in between.
+bool has_lost_segments(const metadata::State& before, const metadata::State& after) {
+  const std::uint64_t added = after.next_segment_id.value() - before.next_segment_id.value();
+  return after.segments.size() != before.segments.size() + added;
+}
 
 class EventsAndViews final : public queries::QueryView {
  public:
@@ -111,22 +118,22 @@ Result<query::SourcePtr> open_pinned_view(queries::EventReader& reader,
   if (const auto record = state.records.find(metadata::kViewStateKind, read.view.name))
     view = TRY(metadata::decode_view(*record));
   // The query was planned, and its caller admitted, for the earlier definition.
-  if (view.created_ns != read.view.created_ns ||
-      view.serving().queries != read.view.serving().queries) {
-    execution.hints.add(
-        fmt::format("view '{}' was replaced during this query, which may lack events that expired "
-                    "meanwhile; run it again",
-                    read.view.name));
-    return views::open_view_source(read, request, execution);
-  }
+  const bool is_replaced = view.created_ns != read.view.created_ns ||
+                           view.serving().queries != read.view.serving().queries;
+  // Expiry no longer waits for that definition, so its unstored events may be gone.
+  if (is_replaced && has_lost_segments(read.state, state))
+    return Error{ErrorCode::kUnavailable,
+                 fmt::format("view '{}' was replaced during this query", read.view.name),
+                 "run the query again"};
   const auto events = [&](const views::Layout& root, const views::EventScan& scan,
                           const views::TakeGroups& take) {
     return scan.includes_expired ? scan_pinned_events(pinned->events, options, root, scan, take)
                                  : read.events(root, scan, take);
   };
-  pinned->source = TRY(views::open_view_source(
-      {state, view, read.layout, read.log_end, read.now_ns, read.segments, events}, request,
-      execution));
+  pinned->source =
+      TRY(views::open_view_source({is_replaced ? read.state : state, is_replaced ? read.view : view,
+                                   read.layout, read.log_end, read.now_ns, read.segments, events},
+                                  request, execution));
   return query::SourcePtr(pinned, pinned->source.get());
 }
 

@@ -8,6 +8,7 @@ namespace lynxdb::materializer {
 
 // Like views::open_view_source(), but takes the view's record and its unstored events from one new
 // read view. Since `read.state`, the view may have stored events that expiry has then removed.
+// Errors: also kUnavailable, if it has been replaced as well and segments are gone.
 Result<query::SourcePtr> open_pinned_view(queries::EventReader& reader,
                                           const query::QueryOptions& options,
                                           const views::ViewRead& read,
