@@ -36,8 +36,13 @@ std::shared_ptr<grpc::ServerCredentials> grpc_credentials(
   return grpc::experimental::TlsServerCredentials(options);
 }
 
+// As sent, so possibly compressed. Each arriving call needs room for this much.
+std::size_t grpc_message_bytes_max(const config::ServerConfig& config) {
+  return std::min<std::size_t>(config.ingest.max_body_bytes, std::size_t{16} << 20U);
+}
+
 // When its quota is used up gRPC resets calls, which clients take for RESOURCE_EXHAUSTED, and they
-// drop the batch. So calls are refused for now before requests of the usual sizes can use it up.
+// drop the batch. So calls are refused for now before the largest requests could use it up.
 struct ArrivalLimits {
   std::size_t calls_max = 0;
   std::size_t quota_bytes = 0;
@@ -45,10 +50,8 @@ struct ArrivalLimits {
 
 ArrivalLimits arrival_limits(const config::ServerConfig& config, const BodyBudget& bodies) {
   constexpr std::size_t kCallsLeast = 16;
-  constexpr std::size_t kUsualBytesMax = std::size_t{4} << 20U;
   constexpr std::size_t kBufferBytes = std::size_t{1} << 20U;
-  const std::size_t call_bytes =
-      std::min<std::size_t>(config.ingest.max_body_bytes, kUsualBytesMax) + kBufferBytes;
+  const std::size_t call_bytes = grpc_message_bytes_max(config) + kBufferBytes;
   const std::size_t calls = std::max(kCallsLeast, bodies.pool.limit_bytes() / call_bytes);
   return {.calls_max = calls, .quota_bytes = calls * call_bytes + bodies.reserve.limit_bytes()};
 }
@@ -57,7 +60,7 @@ void set_grpc_limits(const config::ServerConfig& config, const BodyBudget& bodie
                      grpc::ServerBuilder& builder) {
   builder.SetResourceQuota(
       grpc::ResourceQuota().Resize(arrival_limits(config, bodies).quota_bytes));
-  builder.SetMaxReceiveMessageSize(as_argument(config.ingest.max_body_bytes));
+  builder.SetMaxReceiveMessageSize(as_argument(grpc_message_bytes_max(config)));
   builder.AddChannelArgument(GRPC_ARG_ENABLE_PER_MESSAGE_DECOMPRESSION, 0);
   builder.AddChannelArgument(GRPC_ARG_MAX_CONCURRENT_STREAMS, kCallsOfConnectionMax);
   builder.AddChannelArgument(GRPC_ARG_HTTP2_MIN_RECV_PING_INTERVAL_WITHOUT_DATA_MS,

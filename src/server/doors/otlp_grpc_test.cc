@@ -98,6 +98,15 @@ TEST_F(OtlpGrpcTest, RefusesForEverWhatIsCutTooLargeOrNoLogs) {
   EXPECT_EQ(stored(), "{\"count\":0}\n");
 }
 
+TEST_F(OtlpGrpcTest, RefusesARequestThatItsCallHasNoRoomForAndNamesTheLimit) {
+  config_.ingest.max_body_bytes = 100U << 20U;
+  restart();
+  const grpc::Status large = send({.message = logs(std::string(8U << 20U, 'x'))});
+  EXPECT_EQ(large.error_code(), grpc::RESOURCE_EXHAUSTED);
+  EXPECT_THAT(large.error_message(), ::testing::HasSubstr("16777216"));
+  EXPECT_EQ(code({}), grpc::OK);
+}
+
 TEST_F(OtlpGrpcTest, WantsAKeyThatMayWriteThere) {
   EXPECT_EQ(code({.token = "wrong"}), grpc::UNAUTHENTICATED);
   EXPECT_EQ(code({.token = make_key("reader", R"("scope":"query")")}), grpc::PERMISSION_DENIED);
