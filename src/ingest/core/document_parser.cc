@@ -210,7 +210,7 @@ void add_overrides(std::span<const Document> documents, ParsedDocuments& parsed)
       displace_other_spellings(name, row, parsed.batch, edits);
       if (event::have_same_text(before, value)) return;
       edits.set(row, name, value);
-      edits.keep_line_value(row, name, before);
+      if (name != event::kRaw) edits.keep_line_value(row, name, before);
     });
   }
   if (edits.empty()) return;

@@ -8,6 +8,7 @@
 #include "data/event/json_spacing.h"
 #include "data/event/parse/json_reader.h"
 #include "data/event/stream_marks.h"
+#include "data/event/value.h"
 #include "platform/base/ascii.h"
 
 namespace lynxdb::protocols::loki {
@@ -21,6 +22,16 @@ constexpr std::uint8_t kBeginsWord = 2;
 bool is_one_object(std::string_view line) {
   event::JsonReader reader(line);
   return reader.skip_value() && reader.at_end();
+}
+
+// A member `_raw` would replace the line, and some white space has no spacing.
+bool needs_more_than_marks(std::string_view line, std::string_view spacing) {
+  if (line.contains("_raw\"") || event::is_token_space(line.back())) return is_one_object(line);
+  // A spacing is never longer than its line.
+  if (!spacing.empty() || line.size() <= event::kSpacingBytesMax || !is_one_object(line))
+    return false;
+  event::Arena arena;
+  return event::compacted(line, arena).size() < line.size();
 }
 
 // The level that `text` begins with as a whole word, or nothing.
@@ -66,18 +77,24 @@ std::string_view first_level_word(std::string_view line) {
 
 }  // namespace
 
-void append_line_marks(std::string_view line, std::string& marks) {
+std::string append_line_marks(std::string_view line, std::string& marks) {
   const std::size_t end = line.find_last_not_of("\r\n") + 1;
   if (end < line.size())
     event::append_mark(event::Mark::kLineEnd, line.substr(end, kLineEndBytesMax), marks);
   line = line.substr(0, end);
   if (const std::string_view level = first_level_word(line); !level.empty())
     event::append_mark(event::Mark::kLevelWord, level, marks);
-  if (!line.starts_with('{')) return;
+  if (!line.starts_with('{')) return {};
   const std::string spacing = event::spacing_of(line);
+  if (needs_more_than_marks(line, spacing)) {
+    std::string overrides = R"({"_raw":)";
+    event::append_json_string(line, overrides);
+    return overrides + '}';
+  }
   // A style changes nothing in a line that has kept its spaces.
   if (spacing.size() == 1 || (!spacing.empty() && is_one_object(line)))
     event::append_mark(event::Mark::kSpacing, spacing, marks);
+  return {};
 }
 
 }  // namespace lynxdb::protocols::loki

@@ -6,7 +6,8 @@
 
 namespace lynxdb::protocols::loki {
 
-// Appends the marks (event/stream_marks.h) for its spacing, its end and its level.
-void append_line_marks(std::string_view line, std::string& marks);
+// Appends the marks (event/stream_marks.h) for its spacing, its end and its level. Returns
+// Record::overrides that keep the line as `_raw` if marks cannot restore it, else nothing.
+std::string append_line_marks(std::string_view line, std::string& marks);
 
 }  // namespace lynxdb::protocols::loki

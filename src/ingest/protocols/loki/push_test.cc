@@ -119,6 +119,20 @@ TEST(LokiPush, ALabelWinsOverTheLineAndTheMetadata) {
                                         "job_extracted=7", "status=up"})));
 }
 
+TEST(LokiPush, ALineThatMarksCannotRestoreIsStoredAsItIs) {
+  std::string irregular = "{\n\"a\":1,\"b\":[0";
+  for (int i = 0; i < 3000; ++i) irregular += ",  0";
+  for (const std::string& line :
+       {std::string(R"({"_raw":"inner", "a":1})"), std::string(R"({"a":1} )"), irregular + "]}"}) {
+    std::string body = R"({"streams":[{"stream":{"job":"j"},"values":[["1",)";
+    event::append_json_string(line, body);
+    const std::vector<std::string> fields = events(body + "]]}]}").at(0);
+    EXPECT_THAT(fields, Contains("_raw=" + line));
+    EXPECT_THAT(fields, Contains("a=1"));
+    EXPECT_THAT(fields, ::testing::Not(Contains(StartsWith("line."))));
+  }
+}
+
 TEST(LokiPush, EntriesThatCannotBeAreRefusedAlone) {
   EXPECT_THAT(events(R"({"streams":[{"stream":{},"values":[["1","a"]]},
                   {"stream":{"job":"j"},"values":[["noon","b"],["1"],["1","ok"]]}]})"),

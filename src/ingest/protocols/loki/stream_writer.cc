@@ -123,7 +123,7 @@ void StreamWriter::add(std::optional<std::int64_t> time_ns, std::string_view lin
   input::append_members(labels_, fields_);
   input::append_text_member("tenant", tenant_, fields_);
   line_marks_.clear();
-  append_line_marks(line, line_marks_);
+  const std::string overrides = append_line_marks(line, line_marks_);
   records_.add({.time_ns = time_ns,
                 .message = line,
                 .fields = fields_,
@@ -131,6 +131,7 @@ void StreamWriter::add(std::optional<std::int64_t> time_ns, std::string_view lin
                 .source = source_,
                 .marks = marks_,
                 .line_marks = line_marks_,
+                .overrides = overrides,
                 .copied_fields = renamed});
 }
 
