@@ -292,8 +292,9 @@ Layout layout_of(std::string_view start, std::string_view path, const ReadOption
   // A writer without O_APPEND leaves a hole when its file is truncated.
   if (options.encoding.newline().size() < 4 && start.starts_with(std::string_view("\0\0", 2)))
     return layout;
+  // A first line that fills the sample is a long line, not the start of a document of several.
   Result<input::Shape> shape = input::look_at({.text = start,
-                                               .is_all = !layout.is_final,
+                                               .is_all = !layout.is_final || !start.contains('\n'),
                                                .is_named_table = input::names_table(path),
                                                .kinds = kinds,
                                                .encoding = options.encoding});

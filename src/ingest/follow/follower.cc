@@ -17,7 +17,8 @@ constexpr std::chrono::seconds kLastEventWait{1};
 // A buffered writer can leave half a line for a long time.
 constexpr std::chrono::hours kIncompleteLineWait{1};
 
-bool is_read_as_lines(input::Kind kind) {
+// Their records are not lines, so a position cannot be saved between them.
+bool needs_whole_file(input::Kind kind) {
   using enum input::Kind;
   return kind == kArray || kind == kDocuments || kind == kJournal || kind == kEventXml ||
          kind == kEventText;
@@ -142,6 +143,11 @@ Result<bool> Follower::prepare(TrackedFile& tracked) {
   if (waits_for_predecessor(tracked)) return false;
   LogFile& file = *TRY(tracker_.acquire(tracked));
   TRY(update_layout(file, tracked.position, options_.reading, tracked.layout));
+  if (options_.reading.joins_lines && needs_whole_file(tracked.layout.shape.kind))
+    return Error{ErrorCode::kCorruption,
+                 "--follow cannot split " + description(tracked.layout.shape) +
+                     " into events; send the file without --follow, or add --lines to make each "
+                     "line an event"};
   return !waits_for_predecessor(tracked);
 }
 
@@ -202,9 +208,6 @@ Result<std::size_t> Follower::read_from(TrackedFile& tracked) {
 
 void Follower::warn_about(const TrackedFile& tracked, const Chunk& chunk) {
   const Position& position = tracked.position;
-  if (position.offset == 0 && is_read_as_lines(tracked.layout.shape.kind))
-    options_.files.warn(position.source + " looks like " + description(tracked.layout.shape) +
-                        ", which --follow sends line by line");
   if (chunk.next.in_long_line && !position.in_long_line) {
     skipped_line_ = position.source + ": the line at byte " + std::to_string(position.offset) +
                     " is longer than 64 MB, and is skipped";

@@ -107,6 +107,24 @@ TEST_F(FollowerTest, OldRotationsExcludedFilesAndBinaryFilesAreLeftOut) {
   EXPECT_THAT(warnings, ElementsAre(HasSubstr("wtmp.log, which is not text")));
 }
 
+TEST_F(FollowerTest, RecordsOfSeveralLinesAreRefusedUnlessLinesAreAskedFor) {
+  const std::string long_line = R"({"a":")" + std::string(100'000, 'x') + "\"}";
+  append("long.log", long_line + "\n");
+  append("indented.log", "{\n\"a\":1\n}\n");
+  start();
+  run_for(10s);
+  append("indented.log", "{\n\"a\":2\n}\n");
+  run_for(10s);
+  EXPECT_THAT(lines(), ElementsAre(long_line));
+  EXPECT_THAT(warnings, ElementsAre(HasSubstr("indented.log: --follow cannot split")));
+  EXPECT_EQ(follower->unreadable(), warnings);
+
+  reading.joins_lines = false;
+  start();
+  run_for(10s);
+  EXPECT_THAT(lines(), ElementsAre(long_line, "{", "\"a\":1", "}", "{", "\"a\":2", "}"));
+}
+
 TEST_F(FollowerTest, Utf16AndTablesAreConvertedAfterARestartToo) {
   pattern = "*";
   append("wide.txt", std::string_view("\xff\xfeh\0\x0a\x01\r\0\n\0i\0", 12));

@@ -61,6 +61,9 @@ void Tracker::scan() {
   const base::Clock::Monotonic began = clock_.monotonic();
   warned_before_ = std::exchange(warned_, {});
   unreadable_.clear();
+  // Or a damaged file would be reported each time that it grows.
+  for (const TrackedFile& tracked : files_)
+    if (!tracked.damage.empty()) warned_.insert(tracked.damage);
   Listing listing;
   const PathPatterns::Matches matches = options_.patterns.expand();
   for (const std::string& pattern : matches.unmatched)

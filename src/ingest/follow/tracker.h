@@ -49,7 +49,7 @@ struct TrackedFile {
   std::optional<base::Clock::Monotonic> held_since{};  // Waiting for the rest of an event.
   Layout layout{};
   query::RotationOrder order{};  // Of `path`.
-  std::string damage{};          // What ends a compressed file early, until it changes.
+  std::string damage{};          // Why it cannot be read on, until it changes.
   BatchTimes times{};
 };
 
