@@ -144,15 +144,19 @@ class RecordReader {
     const std::string_view source = json_text(group, arena);
     input::for_each_element(events, [&](std::string_view log_event) {
       if (is_full()) return;
-      const auto [time, message, extracted] =
-          pick(log_event, {"timestamp", "message", "extractedFields"});
+      const auto [id, time, message, extracted] =
+          pick(log_event, {"id", "timestamp", "message", "extractedFields"});
       // The later of two fields wins, and extracted ones come from the application's own text.
       std::string fields;
       copy_members(extracted, fields);
       input::append_members(origin, fields);
+      // Not among the fields, which identify a retry, also of what release 0.11 stored.
+      const std::string id_field =
+          id.starts_with('"') ? fmt::format(R"({{"logEventId":{}}})", id) : "";
       add({.time_ns = time_in(json_text(time, arena)),
            .message = message.empty() ? log_event : json_text(message, arena),
-           .source = source},
+           .source = source,
+           .overrides = id_field},
           std::move(fields));
     });
   }

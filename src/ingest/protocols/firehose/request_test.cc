@@ -40,7 +40,7 @@ TEST_F(FirehoseRequest, GivesOneEventForEachCloudWatchLogEvent) {
   const std::string control = R"({"messageType":"CONTROL_MESSAGE","logEvents":[{"message":"?"}]})";
   const std::string data = R"({"messageType":"DATA_MESSAGE","owner":"012","logEvents":[
       {"id":"1","timestamp":1768472000123,"message":"paid ms=5 logGroup=other\nsecond line\n"},
-      {"id":"1","timestamp":1768472000124,"message":"{\"ms\":7}",
+      {"id":"02","timestamp":1768472000124,"message":"{\"ms\":7}",
        "extractedFields":{"logStream":"other","ip":"::1"}}],"logGroup":"\/shop","logStream":"s"})";
   ASSERT_EQ(send(body_of({kMagic + control, kMagic + kMagic + control + data}),
                  {.common_attributes = R"({"commonAttributes":{"env":"prod","_raw":"x"}})"}),
@@ -52,9 +52,20 @@ TEST_F(FirehoseRequest, GivesOneEventForEachCloudWatchLogEvent) {
   expect("logGroup", {"/shop", "/shop"});
   expect("logStream", {"s", "s"});
   expect("owner", {"012", "012"});
+  expect("logEventId", {"1", "02"});
   expect("env", {"prod", "prod"});
   expect("attributes._raw", {"x", "x"});
   EXPECT_THAT(times(), ::testing::ElementsAre(1768472000123000000, 1768472000124000000));
+}
+
+TEST_F(FirehoseRequest, TheEventIdIsNoPartOfWhatIdentifiesARetry) {
+  const auto text_of = [&](const std::string& event) {
+    ingest::Records records(ingester_.limits());
+    const std::string data = R"({"messageType":"DATA_MESSAGE","logEvents":[)" + event + "]}";
+    EXPECT_TRUE(read_request(body_of({data}), {}, records).has_value());
+    return std::string(records.text());
+  };
+  EXPECT_EQ(text_of(R"({"id":"1","message":"paid"})"), text_of(R"({"message":"paid"})"));
 }
 
 TEST_F(FirehoseRequest, SplitsOtherRecordsLikeFiles) {
