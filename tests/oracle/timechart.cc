@@ -114,16 +114,14 @@ Rows wide(const spl2::TimechartCommand& command, const Buckets& buckets, const C
     any_null = any_null || !without_series(rows, command, context).empty();
   const bool shows_null = any_null && command.use_null;
   const bool shows_rest = !rest.empty() && command.use_other;
-  // Values of these names share the columns of that name.
-  std::vector<std::string> null_names;
-  std::vector<std::string> named;
-  for (const std::string& series : shown)
-    if (shows_null && series == kNull)
-      null_names.push_back(series);
-    else if (shows_rest && series == kOther)
-      rest.push_back(series);
-    else
-      named.push_back(series);
+  // Values that could be taken for one of these columns get a suffix.
+  const auto label = [&](const std::string& series) {
+    std::string suffixes;
+    for (; suffixes.size() < series.size(); suffixes += " (value)")
+      if ((shows_null && series == kNull + suffixes) || (shows_rest && series == kOther + suffixes))
+        return series + " (value)";
+    return series;
+  };
 
   Rows result;
   for (const auto& [start, rows] : buckets) {
@@ -133,9 +131,9 @@ Rows wide(const spl2::TimechartCommand& command, const Buckets& buckets, const C
         row.set(command.aggregates.size() > 1 ? spec.output + ": " + series : series,
                 cell(spec, of, context));
       };
-      for (const std::string& series : named)
-        set(series, of_series(rows, {series}, false, command, context));
-      if (shows_null) set(kNull, of_series(rows, null_names, true, command, context));
+      for (const std::string& series : shown)
+        set(label(series), of_series(rows, {series}, false, command, context));
+      if (shows_null) set(kNull, of_series(rows, {}, true, command, context));
       if (shows_rest) set(kOther, of_series(rows, rest, false, command, context));
     }
     result.push_back(row);

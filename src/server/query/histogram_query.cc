@@ -134,9 +134,6 @@ void reword_histogram_hint(std::string& hint) {
   for (const std::string_view carried : {", #1", ", #2"})
     if (const std::size_t at = hint.rfind(carried); at != std::string::npos)
       hint.erase(at, carried.size());
-  constexpr std::string_view kOfSeries = "timechart: the column ";
-  if (hint.starts_with(kOfSeries))
-    hint = "the series " + hint.substr(kOfSeries.size(), hint.find(';') - kOfSeries.size());
 }
 
 }  // namespace lynxdb::server

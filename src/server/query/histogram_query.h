@@ -29,7 +29,7 @@ struct HistogramShape {
 Result<std::shared_ptr<const spl2::Query>> histogram_query(spl2::Query query,
                                                            const HistogramShape& shape);
 
-// Takes out of a hint about that query the columns and options that the client knows nothing of.
+// Takes out of a hint about that query the columns that the client knows nothing of.
 void reword_histogram_hint(std::string& hint);
 
 }  // namespace lynxdb::server

@@ -217,16 +217,18 @@ TEST_F(LiveTest, AHistogramCountsWhatRowByRowCommandsLetThrough) {
 TEST_F(LiveTest, HintsOfAHistogramKeepItsQueryToThemselves) {
   store("k=NULL\nm=1");
   clock_.advance(std::chrono::seconds(1));
-  const std::pair<std::string, std::string> cases[] = {
-      {"q=|table+m|where+missing%3D1&by=k", R"(the columns are m")"},
-      {"by=k",
-       R"("the series NULL has the events with the value \"NULL\" and those without one")"}};
-  for (const auto& [asked, expected] : cases) {
-    EXPECT_THAT(fetch("/histogram?" + asked).body, HasSubstr(expected));
-    const std::string job = "/query/jobs/" + member(fetch("/histogram?wait=0&" + asked), "job_id");
-    fetch(job + "/stream");
-    EXPECT_THAT(fetch(job).body, HasSubstr(expected));
-  }
+  const std::string asked = "q=|table+m|where+missing%3D1&by=k";
+  const auto expected = HasSubstr(R"(the columns are m")");
+  EXPECT_THAT(fetch("/histogram?" + asked).body, expected);
+  const std::string job = "/query/jobs/" + member(fetch("/histogram?wait=0&" + asked), "job_id");
+  fetch(job + "/stream");
+  EXPECT_THAT(fetch(job).body, expected);
+}
+
+TEST_F(LiveTest, AHistogramKeepsTheTextNullApartFromMissingValues) {
+  store("k=NULL\nm=1");
+  clock_.advance(std::chrono::seconds(1));
+  EXPECT_THAT(fetch("/histogram?by=k").body, HasSubstr(R"x("series":["NULL (value)","NULL"])x"));
 }
 
 TEST_F(LiveTest, AHistogramHasSeriesAlsoAsAJob) {

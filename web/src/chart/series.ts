@@ -197,3 +197,9 @@ export function overRange(data: TimeData, { from, to }: Range, empty: 0 | null):
     })),
   };
 }
+
+/** The value behind one of `names`. One that is spelled like a `reserved` column has a suffix. */
+export function seriesValue(name: string, names: string[], reserved = ["NULL", "OTHER"]): string {
+  const stem = name.replace(/( \(value\))+$/, "");
+  return reserved.includes(stem) && names.includes(stem) ? name.replace(/ \(value\)$/, "") : name;
+}

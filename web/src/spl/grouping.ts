@@ -28,6 +28,9 @@ export interface Grouping {
   keys: Key[];
   /** The key whose values have become columns. */
   pivot?: Key;
+  /** The columns for missing and remaining values, where the query renames them. */
+  nullName?: string;
+  otherName?: string;
   measures: Measure[];
   /** No later command has computed anything. */
   isPlain: boolean;
@@ -111,7 +114,18 @@ function partsOf(query: string, { command, tokens }: Stage): Omit<Grouping, "eve
   if (command === "timechart") keys.unshift({ name: "_time", field: "_time" });
   const isLong = tokens.some(({ text }, i) => text === "format" && tokens[i + 2]?.text === "long");
   if (command === "stats" || isLong) return { keys, measures };
-  return { keys: keys.slice(0, 1), pivot: keys[1], measures };
+  const option = (name: string) => {
+    const at = tokens.findIndex((token, i) => isWord(token, name) && isWord(tokens[i + 1], "="));
+    return at < 0 ? "" : unquote(tokens[at + 2]?.text ?? "");
+  };
+  const [nullName, otherName] = [option("nullstr"), option("otherstr")];
+  return {
+    keys: keys.slice(0, 1),
+    pivot: keys[1],
+    measures,
+    ...(nullName && { nullName }),
+    ...(otherName && { otherName }),
+  };
 }
 
 /** Null unless the rows of the result are still the groups of its first grouping command. */

@@ -98,8 +98,7 @@ class TimechartRows final : public Operator {
       columns_ = 1;
       return {};
     }
-    const bool chosen =
-        TRY(series_.choose(options_.command.use_other, options_.command.use_null, kColumnsMax));
+    const bool chosen = TRY(series_.choose(options_.command, kColumnsMax));
     columns_ = series_.names().size();
     if (!chosen || columns_ * calls_.size() > kColumnsMax)
       return Error{ErrorCode::kInvalidArgument,
@@ -108,16 +107,8 @@ class TimechartRows final : public Operator {
                    options_.command.by->span};
     for (const auto& call : calls_)
       for (const std::string& series : series_.names())
-        names_.push_back(column_name(call.aggregate.output, shown_name(series), calls_.size()));
+        names_.push_back(column_name(call.aggregate.output, series, calls_.size()));
     return {};
-  }
-
-  // A name that a real series has would hide that series.
-  std::string shown_name(const std::string& series) const {
-    const std::string& name = series == "NULL"    ? options_.command.null_name
-                              : series == "OTHER" ? options_.command.other_name
-                                                  : series;
-    return name.empty() || std::ranges::count(series_.names(), name) > 0 ? series : name;
   }
 
   static std::string column_name(const std::string& aggregate, const std::string& series,

@@ -14,6 +14,15 @@ namespace {
 
 const std::string kSeries = "series";
 const std::string kTotal = "total";
+constexpr std::string_view kSeriesValueSuffix = " (value)";
+
+// Whether `series` is `name` with any number of suffixes. All of these get one more, so that no two
+// end up with the same name.
+bool is_spelled_like(std::string_view series, std::string_view name) {
+  while (series != name && series.ends_with(kSeriesValueSuffix))
+    series.remove_suffix(kSeriesValueSuffix.size());
+  return series == name;
+}
 
 // The exact sum of the cells of each series: it does not depend on their order.
 std::shared_ptr<const AggregationSpec> totals_spec(std::uint64_t limit) {
@@ -113,40 +122,27 @@ std::uint32_t SeriesChoice::add_column(std::string_view name) {
   return static_cast<std::uint32_t>(names_.size() - 1);
 }
 
-// Two columns of one name would be one in every output: a series that is called NULL or OTHER
-// shares the column of what we call so, and the user is told.
-std::uint32_t SeriesChoice::add_special(std::string_view name, bool is_series,
-                                        std::string_view hint) {
-  const std::uint32_t column = add_column(name);
-  if (!is_series) return column;
-  columns_.emplace(name, column);
-  execution_.hints.add(std::string(hint));
-  return column;
-}
-
-Result<bool> SeriesChoice::choose(bool use_other, bool use_null, std::size_t columns_max) {
+Result<bool> SeriesChoice::choose(const spl2::TimechartCommand& command, std::size_t columns_max) {
   std::optional<std::vector<Candidate>> kept = TRY(best(columns_max));
   if (!kept) return false;
-  const bool shows_nulls = nulls_ && use_null;
-  const bool shows_rest = rest_ && use_other;
-  bool null_is_series = false;
-  bool other_is_series = false;
-  for (const Candidate& candidate : *kept) {
-    if (shows_nulls && candidate.name == kNullSeries)
-      null_is_series = true;
-    else if (shows_rest && candidate.name == kOtherSeries)
-      other_is_series = true;
-    else
-      columns_.emplace(candidate.name, add_column(candidate.name));
+  const bool shows_nulls = nulls_ && command.use_null;
+  const bool shows_rest = rest_ && command.use_other;
+  std::string null_name = command.null_name.empty() ? "NULL" : command.null_name;
+  std::string other_name = command.other_name.empty() ? "OTHER" : command.other_name;
+  // Two columns of one name would be one in every output.
+  if (shows_nulls && shows_rest && null_name == other_name) {
+    null_name = "NULL";
+    other_name = "OTHER";
   }
-  if (shows_nulls)
-    null_column_ = add_special(kNullSeries, null_is_series,
-                               "timechart: the column NULL has the events with the value \"NULL\" "
-                               "and those without one; usenull=false leaves the latter out");
-  if (shows_rest)
-    other_column_ = add_special(kOtherSeries, other_is_series,
-                                "timechart: the column OTHER has the events with the value "
-                                "\"OTHER\" and the rest; useother=false leaves the latter out");
+  for (const Candidate& candidate : *kept) {
+    std::string name = candidate.name;
+    if ((shows_nulls && is_spelled_like(name, null_name)) ||
+        (shows_rest && is_spelled_like(name, other_name)))
+      name += kSeriesValueSuffix;
+    columns_.emplace(candidate.name, add_column(name));
+  }
+  if (shows_nulls) null_column_ = add_column(null_name);
+  if (shows_rest) other_column_ = add_column(other_name);
   return true;
 }
 

@@ -10,11 +10,9 @@
 #include <vector>
 
 #include "query/groups/aggregation_groups.h"
+#include "query/spl2/ast.h"
 
 namespace lynxdb::query {
-
-inline constexpr std::string_view kNullSeries = "NULL";
-inline constexpr std::string_view kOtherSeries = "OTHER";
 
 // The totals of the series: first add() all groups, then choose(). Not thread-safe. Totals spill
 // within the query's memory; what is kept is bounded by the number of columns.
@@ -31,8 +29,8 @@ class SeriesChoice {
   Result<> add(const GroupSet& groups, const event::Column& cells);
   // Keeps the `limit` series (0 = all) with the largest totals, ties by name; decides where groups
   // without a value and the rest go: into columns behind all others. False when that would be more
-  // than `columns_max` series.
-  Result<bool> choose(bool use_other, bool use_null, std::size_t columns_max);
+  // than `columns_max` series. A series with the name of such a column gets " (value)" appended.
+  Result<bool> choose(const spl2::TimechartCommand& command, std::size_t columns_max);
 
   // After choose(): names in the order of columns, and the column of a series (kDropped: none).
   const std::vector<std::string>& names() const { return names_; }
@@ -48,7 +46,6 @@ class SeriesChoice {
   // Nullopt when there are too many to be columns.
   Result<std::optional<std::vector<Candidate>>> best(std::size_t columns_max);
   std::uint32_t add_column(std::string_view name);
-  std::uint32_t add_special(std::string_view name, bool is_series, std::string_view hint);
 
   const std::uint64_t limit_;
   const std::optional<std::vector<std::string>> only_;

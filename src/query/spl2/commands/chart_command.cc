@@ -145,17 +145,37 @@ class Chart {
                     "limit are omitted, and limit=0 keeps all");
     const ExprPtr y = out_.field(y_);
     if (!use_null_) out_.where(out_.call("isnotnull", {y}));
+    // Under one name, missing and remaining values are one column.
+    out_.eval("_place", out_.call("if", {out_.call("isnull", {y}),
+                                         out_.value(null_ == other_ ? 2 : 1), out_.value(0)}));
     if (limit > 0) keep_largest(limit, use_other_ && !merge.empty());
-    out_.eval(y_, out_.call("coalesce", {y, out_.value(null_)}));
-    const auto is = [&](const std::string& name) {
-      return out_.binary(y, Op::kEq, out_.value(name));
-    };
-    out_.eval("_place", out_.call("case", {is(other_), out_.value(2), is(null_), out_.value(1),
-                                           out_.value(0)}));
+    name_columns();
     if (merge.empty())
       out_.sort({"_place", y_});
     else
       out_.add("stats", StatsCommand{std::move(merge), out_.keys({"_place", y_, x_})});
+  }
+
+  // As in timechart, a value with the name of the NULL or OTHER column gets a suffix. So does one
+  // that already has it, which keeps the names distinct.
+  void name_columns() {
+    const ExprPtr y = out_.field(y_);
+    const auto is = [&](const char* field, int place) {
+      return out_.binary(out_.field(field), Op::kEq, out_.value(place));
+    };
+    const auto like = [&](const std::string& name) {
+      return out_.call("match", {out_.call("tostring", {y}),
+                                 out_.value("^" + regex_of_text(name) + R"(( \(value\))*$)")});
+    };
+    out_.eval(y_, out_.call("case", {is("_place", 2), out_.value(other_), is("_place", 1),
+                                     out_.value(null_), y}));
+    out_.eval("_like", out_.call("case", {like(other_), out_.value(2), like(null_), out_.value(1),
+                                          out_.value(0)}));
+    out_.add("eventstats",
+             EventstatsCommand{{out_.aggregate("max", out_.field("_place"), "_taken")},
+                               out_.keys({"_like"})});
+    const ExprPtr suffixed = out_.binary(y, Op::kConcat, out_.value(" (value)"));
+    out_.eval(y_, out_.call("case", {is("_taken", 0), y, is("_place", 0), suffixed, y}));
   }
 
   void keep_largest(std::uint64_t limit, bool has_other) {
@@ -169,7 +189,7 @@ class Chart {
         out_.binary(out_.field("_rank"), Op::kLe, out_.value(static_cast<std::int64_t>(limit)));
     const ExprPtr stays = out_.call("if", {out_.call("isnull", {y}), out_.value(true), within});
     if (has_other)
-      out_.eval(y_, out_.call("if", {stays, y, out_.value(other_)}));
+      out_.eval("_place", out_.call("if", {stays, out_.field("_place"), out_.value(2)}));
     else if (use_other_ && context_.splunk())
       out_.where(out_.call("assert", {stays, out_.value(kNoOther)}));
     else

@@ -114,6 +114,24 @@ test("a point leads to its bucket and its series", () => {
   assert.equal(two.drill?.point(BUCKET, "max(n): a").q, "h=a n=*");
 });
 
+test("a value that is spelled like NULL or OTHER leads to its own events", () => {
+  const targets = (options: string, names: string[]) => {
+    const query = `e | timechart ${options} count by h`;
+    const { drill } = answer(query, ["_time", ...names], [T0, 1, 2, 3], [T1, 1, 2, 3]);
+    return names.map((name) => drill?.point(BUCKET, name).q);
+  };
+  assert.deepEqual(targets("", ["OTHER (value)", "NULL", "OTHER"]), [
+    "e h=OTHER",
+    "e NOT h=*",
+    "e h=* NOT h=OTHER",
+  ]);
+  assert.deepEqual(targets('nullstr="a" otherstr=b', ["a (value)", "a", "b"]), [
+    "e h=a",
+    "e NOT h=*",
+    "e h=* NOT h=a",
+  ]);
+});
+
 test("a single bucket is as long as its span", () => {
   const { drill } = answer(
     "| bin _time span=5m | stats count by _time",

@@ -1,6 +1,6 @@
 // From a cell or a point of a result to the events behind it.
 import { cell, cutFields, type Row, textOf, type Value } from "../../api/values";
-import type { TimeData } from "../../chart/series";
+import { seriesValue, type TimeData } from "../../chart/series";
 import { iso, type Range } from "../../format/time";
 import {
   comparisonOf,
@@ -63,7 +63,8 @@ function during(query: string, range: Range): Target {
 }
 
 /** A column of `timechart … by` is a value, or `measure: value` if there are several measures. */
-function withColumn(query: string, { pivot, measures }: Grouping, column: string, all: string[]) {
+function withColumn(query: string, grouping: Grouping, column: string, all: string[]) {
+  const { pivot, measures, nullName = "NULL", otherName = "OTHER" } = grouping;
   if (!pivot)
     return withMeasure(
       query,
@@ -78,15 +79,16 @@ function withColumn(query: string, { pivot, measures }: Grouping, column: string
   const names = all
     .filter((name) => name.startsWith(prefix))
     .map((name) => name.slice(prefix.length));
+  const valueIn = (name: string) => seriesValue(name, names, [nullName, otherName]);
   const by = (name: string) => ({
     field: pivot.field,
-    value: name === "NULL" ? null : name,
-    among: names,
+    value: name === nullName ? null : valueIn(name),
+    among: names.map(valueIn),
   });
   const name = column.slice(prefix.length);
   const keyed = withKey(query, pivot);
-  if (name !== "OTHER") return withMeasure(filtered(keyed, by(name)), measure);
-  const named = new Set(["NULL", ...names.filter((each) => each !== "OTHER")]);
+  if (name !== otherName) return withMeasure(filtered(keyed, by(name)), measure);
+  const named = new Set([nullName, ...names.filter((each) => each !== otherName)]);
   return withMeasure(
     [...named].reduce((q, each) => filtered(q, { ...by(each), exclude: true }), keyed),
     measure,

@@ -1,7 +1,14 @@
 import { useMemo } from "preact/hooks";
 import type { Histogram as Counts } from "../../api/search";
 import { textOf } from "../../api/values";
-import { colourOf, LEVELS, SERVER_ERRORS, type TimeData, worstFirst } from "../../chart/series";
+import {
+  colourOf,
+  LEVELS,
+  SERVER_ERRORS,
+  seriesValue,
+  type TimeData,
+  worstFirst,
+} from "../../chart/series";
 import { Swatch, TimeChart } from "../../chart/time_chart";
 import { compact } from "../../format/number";
 import { spanMs } from "../../format/time";
@@ -44,17 +51,19 @@ function filterBy(name: string, data: TimeData, exclude = false) {
     if (isMild || name === SERVER_ERRORS)
       return narrow(withTerm(text.peek(), exclude ? `NOT (${term})` : term));
   }
+  const names = data.series.map((each) => each.name);
+  const valueIn = (each: string) => (each === "NULL" ? null : seriesValue(each, names));
   if (name !== "OTHER")
     return filter({
       field,
-      value: name === "NULL" ? null : name,
+      value: valueIn(name),
       exclude,
-      among: data.series.map((each) => each.name),
+      among: names.map((each) => seriesValue(each, names)),
     });
-  const named = data.series.map((each) => each.name).filter((each) => each !== "OTHER");
+  const named = names.filter((each) => each !== "OTHER");
   narrow(
     named.reduce(
-      (q, each) => filtered(q, { field, value: each === "NULL" ? null : each, exclude: true }),
+      (q, each) => filtered(q, { field, value: valueIn(each), exclude: true }),
       text.peek(),
     ),
   );
