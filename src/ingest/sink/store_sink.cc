@@ -213,6 +213,9 @@ class Pending {
   const std::vector<Part>& parts() const { return parts_; }
 
   void finished(std::size_t part, Result<storage::Appended> outcome) EXCLUDES(mutex_) {
+    if (outcome && names_unknown_rows(parts_[part], *outcome))
+      outcome = Error{ErrorCode::kUnavailable, "the leader's reply does not match the request",
+                      "retry with the same batch id"};
     {
       base::MutexLock lock(mutex_);
       LYNXDB_CHECK(left_ > 0);
@@ -238,10 +241,16 @@ class Pending {
   }
 
  private:
+  // The reply may come from another node.
+  static bool names_unknown_rows(const Part& part, const storage::Appended& appended) {
+    const auto is_outside = [&](std::uint32_t row) { return row >= part.rows.size(); };
+    return std::ranges::any_of(appended.duplicate_rows, is_outside) ||
+           std::ranges::any_of(appended.aliased_rows, is_outside);
+  }
+
   // Each acknowledged row got one offset or was a duplicate. A retry gets its first attempt's
   // answer.
   static void check_offsets(const Part& part, const storage::Appended& appended) {
-    for (const std::uint32_t row : appended.duplicate_rows) LYNXDB_CHECK(row < part.rows.size());
     if (appended.duplicate || part.is_question) return;
     LYNXDB_CHECK(appended.offsets.size() + appended.duplicate_rows.size() == part.rows.size());
   }

@@ -102,6 +102,21 @@ TEST_F(StoreSinkTest, ListsTheRowsOfPartitionsThatFail) {
   EXPECT_THAT(node_.ids(), ::testing::UnorderedElementsAreArray(ids));
 }
 
+TEST_F(StoreSinkTest, RefusesAReplyThatNamesRowsOutsideItsPart) {
+  for (const bool is_aliased : {false, true}) {
+    sink_.emplace(*node_.store,
+                  [is_aliased](const std::vector<storage::AppendRequest>&, const auto& done) {
+                    storage::Appended reply;
+                    (is_aliased ? reply.aliased_rows : reply.duplicate_rows).push_back(1);
+                    done(0, reply);
+                  });
+    const Result<Ingested> outcome =
+        append({.batch = storage::testing::events({"a"}), .batch_id = {}, .event_ids = {"a"}});
+    ASSERT_FALSE(outcome);
+    EXPECT_EQ(outcome.error().code, ErrorCode::kUnavailable);
+  }
+}
+
 TEST_F(StoreSinkTest, AnIndexTooManyDoesNotHoldUpOtherEvents) {
   event::ColumnBuilder indexes;
   std::vector<std::string> ids;
