@@ -9,6 +9,7 @@
 #include <memory>
 #include <set>
 #include <utility>
+#include <vector>
 
 #include "data/event/time/time_format.h"
 #include "platform/base/bytes.h"
@@ -23,6 +24,7 @@ namespace {
 constexpr std::uint32_t kExportFolderVersion = 1;
 constexpr std::size_t kExportDayFilesMax = 100'000;
 constexpr std::uint64_t kExportFileBytesMax = 1U << 30U;
+constexpr std::size_t kExportHeldBytes = 8U << 20U;
 
 // An empty zstd frame and a skippable one, so that readers of the whole folder find no events here.
 std::string as_export_state(std::string_view message) {
@@ -70,16 +72,13 @@ std::string period_key(Period period) { return fmt::format("{}-{}", period.from_
 using EventIdentities = std::multiset<decltype(input::ExportLine::identity)>;
 
 // A role may have hidden `_source` or `host` in one of two runs, so a missing one matches any.
-bool take_stored_event(EventIdentities& stored, const input::ExportLine& line) {
-  if (stored.extract(line.identity)) return true;
+EventIdentities::const_iterator find_similar_event(const EventIdentities& stored,
+                                                   const input::ExportLine& line) {
   const auto [id, source, host] = line.identity;
   const auto fits = [](std::uint64_t a, std::uint64_t b) { return a == b || a == 0 || b == 0; };
-  for (auto at = stored.lower_bound({id, 0, 0}); at != stored.end() && (*at)[0] == id; ++at) {
-    if (!fits((*at)[1], source) || !fits((*at)[2], host)) continue;
-    stored.erase(at);
-    return true;
-  }
-  return false;
+  for (auto at = stored.lower_bound({id, 0, 0}); at != stored.end() && (*at)[0] == id; ++at)
+    if (fits((*at)[1], source) && fits((*at)[2], host)) return at;
+  return stored.end();
 }
 
 Error written_by_another_export(const std::string& key) {
@@ -175,17 +174,39 @@ Result<> ExportFolder::add(Period period,
       }));
   std::string lines;
   export_state::File file;
-  TRY(fetch([&](std::string_view exact_line) -> Result<> {
-    const input::ExportLine line = TRY(input::to_export_line(exact_line));
-    if (!period.contains(line.time_ns))
-      return Error{ErrorCode::kInvalidArgument, "the search changes _time or removes it",
-                   "leave _time as it is"};
-    if (take_stored_event(stored, line)) return {};
+  const auto write = [&](const input::ExportLine& line) -> Result<> {
     lines += line.text;
     include_time(line.time_ns, file);
     if (lines.size() < file_bytes_) return {};
     return store(std::exchange(lines, ""), std::exchange(file, {}));
+  };
+  // An event that is only similar to a stored one is held back, because an exact match may follow.
+  std::vector<input::ExportLine> held;
+  std::size_t held_bytes = 0;
+  const auto settle_held = [&]() -> Result<> {
+    held_bytes = 0;
+    for (const input::ExportLine& line : std::exchange(held, {})) {
+      if (const auto similar = find_similar_event(stored, line); similar != stored.end())
+        stored.erase(similar);
+      else
+        TRY(write(line));
+    }
+    return {};
+  };
+  TRY(fetch([&](std::string_view exact_line) -> Result<> {
+    input::ExportLine line = TRY(input::to_export_line(exact_line));
+    if (!period.contains(line.time_ns))
+      return Error{ErrorCode::kInvalidArgument, "the search changes _time or removes it",
+                   "leave _time as it is"};
+    // Matching events have the same time, and events arrive in the order of their times.
+    if (held_bytes >= kExportHeldBytes && line.time_ns != held.back().time_ns) TRY(settle_held());
+    if (stored.extract(line.identity)) return {};
+    if (find_similar_event(stored, line) == stored.end()) return write(line);
+    held_bytes += line.text.size();
+    held.push_back(std::move(line));
+    return {};
   }));
+  TRY(settle_held());
   return lines.empty() ? Result<>() : store(lines, file);
 }
 

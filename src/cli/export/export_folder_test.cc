@@ -51,7 +51,10 @@ class FailingExportStore : public io::testing::ForwardingObjectStore {
 };
 
 struct ExportWorld {
-  std::string letters() const {
+  std::string letters() const { return values_of("_id"); }
+
+  // The characters of all values, sorted.
+  std::string values_of(std::string_view field) const {
     std::string found;
     const auto objects = io::list_all(*store, "", 100);
     for (const io::ObjectInfo& object : *objects) {
@@ -59,7 +62,7 @@ struct ExportWorld {
       std::string text(10'000, '\0');
       text.resize(ZSTD_decompress(text.data(), text.size(), packed.data(), packed.size()));
       for (; !text.empty(); text.erase(0, text.find('\n') + 1))
-        found += base::Json(text.substr(0, text.find('\n')))["_id"].text();
+        found += base::Json(text.substr(0, text.find('\n')))[field].text();
     }
     std::ranges::sort(found);
     return found;
@@ -112,6 +115,24 @@ TEST(ExportFolder, TellsTheSameIdOfTwoHostsApart) {
   ExportFolder folder(*world.store);
   for (const char* host : {R"(,"host":"x")", R"(,"host":"y")", R"(,"host":"x")"})
     ASSERT_TRUE(add_letters(folder, "a", kFirstExportDay, host).has_value());
+  EXPECT_EQ(world.letters(), "aa");
+}
+
+TEST(ExportFolder, AnEventWithoutAHostDoesNotHideANewOneWithItsId) {
+  const ExportWorld world;
+  ExportFolder folder(*world.store);
+  ASSERT_TRUE(add_letters(folder, "a").has_value());
+  const auto new_one_first = [](const OnExactLine& on_line) -> Result<> {
+    for (const char* host : {R"(,"host":"h")", ""})
+      TRY(on_line(
+          fmt::format(R"({{"lynxdb_export":1,"event":{{"_time":{{"time":"1970-01-01T10:00:00Z"}},)"
+                      R"("_raw":"r","_id":"a","_index":"main"{}}}}})",
+                      host)));
+    return {};
+  };
+  ASSERT_TRUE(folder.add(kFirstExportDay, new_one_first).has_value());
+  EXPECT_EQ(world.values_of("host"), "h");
+  ASSERT_TRUE(folder.add(kFirstExportDay, new_one_first).has_value());
   EXPECT_EQ(world.letters(), "aa");
 }
 
