@@ -15,10 +15,12 @@ Result<OperatorPtr> sort_input(OperatorPtr& input, const std::vector<spl2::SortK
                                std::optional<std::uint64_t> limit, Ties ties,
                                Execution& execution) {
   std::int64_t rows = 0;
+  bool has_ended = false;
   const auto pull = [&]() -> NextBatch {
     TRY(execution.cancellation.check());
     std::optional<event::EventBatch> batch = TRY(input->next());
-    if (!batch) return batch;
+    has_ended = !batch;
+    if (has_ended) return batch;
     if (ties == Ties::kReversed) number_rows(*batch, kOrdinalField, rows);
     for (const spl2::SortKey& key : keys) name_field(*batch, key.field);
     return batch;
@@ -32,7 +34,8 @@ Result<OperatorPtr> sort_input(OperatorPtr& input, const std::vector<spl2::SortK
       if (!top.add(*batch)) break;
     for (const event::EventBatch& candidates : top.take_candidates()) TRY(sort->add(candidates));
   }
-  while (const std::optional<event::EventBatch> batch = TRY(pull())) TRY(sort->add(*batch));
+  while (!has_ended)
+    if (const std::optional<event::EventBatch> batch = TRY(pull())) TRY(sort->add(*batch));
   input.reset();
   TRY(sort->finish());
   return sort;

@@ -5,6 +5,7 @@
 #include <random>
 
 #include "query/engine/operators/operators.h"
+#include "query/engine/rows/from_function.h"
 #include "query/engine/testing/command_builder.h"
 #include "query/execution/testing/batch_builder.h"
 
@@ -188,6 +189,20 @@ TEST(Sort, WithALimitGivesTheBeginningOfTheFullSort) {
       EXPECT_EQ(sort(keys, rows, Limits{50'000, limit}), expected);
     }
   }
+}
+
+TEST(Sort, WithALimitDoesNotPullItsInputAfterTheEnd) {
+  testing::TestExecution run(64U << 20U);
+  const OperatorPtr rows = testing::operator_of_json(random_rows(100), 64);
+  int ends = 0;
+  OperatorPtr counted = make_operator([&] {
+    NextBatch batch = rows->next();
+    if (batch && !*batch) ++ends;
+    return batch;
+  });
+  const OperatorPtr sorted = make_sort(std::move(counted), {{"f", false, {}}}, 3, run.execution);
+  EXPECT_EQ(testing::drain(*sorted)->size(), 3U);
+  EXPECT_EQ(ends, 1);
 }
 
 TEST(Sort, NamesTheDiskLimitAndItselfWhenThatIsReached) {
