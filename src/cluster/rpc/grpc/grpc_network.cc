@@ -1,3 +1,4 @@
+#include <csignal>
 #include <memory>
 #include <string>
 #include <utility>
@@ -12,6 +13,9 @@ namespace {
 
 class GrpcNetwork final : public Network {
  public:
+  // OpenSSL writes to its sockets without MSG_NOSIGNAL.
+  GrpcNetwork() { std::signal(SIGPIPE, SIG_IGN); }
+
   std::unique_ptr<PeerCalls> open_calls(Traffic traffic, ClusterTlsPtr tls) override {
     return open_grpc_calls(traffic, std::move(tls));
   }
