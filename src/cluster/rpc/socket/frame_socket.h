@@ -1,5 +1,5 @@
 // Frames one way over a TCP connection of their own, with or without TLS
-// (docs/formats/cluster-rpc.md). The thread that has a frame writes it, and the thread that reads
+// (docs/formats/frame-socket.md). The thread that has a frame writes it, and the thread that reads
 // one handles it. gRPC hands each to another thread on both sides, which is over a third of the
 // cost of a small write.
 #pragma once
