@@ -14,6 +14,7 @@
 #include "cluster/rpc/grpc/server_credentials.h"
 #include "cluster/rpc/socket/frame_receivers.h"
 #include "cluster/rpc/socket/port_acceptor.h"
+#include "cluster/rpc/socket/socket_setup.h"
 
 namespace lynxdb::cluster {
 namespace {
@@ -222,6 +223,12 @@ Result<std::unique_ptr<PortListener>> listen_with_grpc(const std::string& addres
                                                        const ClusterTlsPtr& tls) {
   // Debian's abseil notes the order of all of gRPC's locks, under one lock for the whole process.
   absl::SetMutexDeadlockDetectionMode(absl::OnDeadlockCycle::kIgnore);
+  // Without a port of its own, gRPC starts even if it cannot load its certificate.
+  if (tls != nullptr && SSL_CTX_check_private_key(tls_context_of(*tls->now()).get()) != 1) {
+    return Error{ErrorCode::kInvalidArgument,
+                 "OpenSSL refuses the certificate or key of the cluster port",
+                 "use an RSA key of at least 2048 bits or an EC key, and sign with SHA-256"};
+  }
   auto listener = std::make_unique<GrpcListener>(handler, tls);
   const Result<> started = listener->start(address);
   if (started) return std::unique_ptr<PortListener>(std::move(listener));

@@ -40,7 +40,10 @@ FrameSocket::FrameSocket(int descriptor) : descriptor_(descriptor), bio_(BIO_new
   set_socket_option(descriptor, IPPROTO_TCP, TCP_KEEPINTVL, 1);
 }
 
-FrameSocket::~FrameSocket() { BIO_free_all(bio_); }
+FrameSocket::~FrameSocket() {
+  BIO_free_all(bio_);
+  ERR_clear_error();  // An unfinished handshake leaves one, and gRPC uses this thread too.
+}
 
 std::unique_ptr<FrameSocket> FrameSocket::dial(const std::string& address, const std::string& name,
                                                const TlsMaterial* tls, const RpcMessage& first) {

@@ -3,6 +3,7 @@
 #include <openssl/err.h>
 #include <openssl/pem.h>
 #include <openssl/x509_vfy.h>
+#include <openssl/x509v3.h>
 #include <sys/socket.h>
 #include <sys/time.h>
 #include <unistd.h>
@@ -33,6 +34,7 @@ TlsContext tls_context_of(const TlsMaterial& tls) {
 void expect_name(SSL* session, const std::string& host) {
   X509_VERIFY_PARAM* const wanted = SSL_get0_param(session);
   if (X509_VERIFY_PARAM_set1_ip_asc(wanted, host.c_str()) == 1) return;
+  X509_VERIFY_PARAM_set_hostflags(wanted, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS);  // As gRPC.
   X509_VERIFY_PARAM_set1_host(wanted, host.c_str(), host.size());
   SSL_set_tlsext_host_name(session, host.c_str());
 }
