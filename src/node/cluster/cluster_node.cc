@@ -234,22 +234,21 @@ void ClusterNode::watch_peers(const std::string& version) {
     return own;
   };
   copies_->leaders().set_reporter(report);
-  peers_->watch(copies_->calls(), {.report = report,
-                                   .trouble = [this] { return trouble(); },
-                                   .has_lease = [this] { return has_lease(); },
-                                   .tell_disks =
-                                       [this](const metadata::State& state, DisksByNode disks) {
-                                         slow_disks_->step(state, std::move(disks));
-                                       },
-                                   .tell_refusals =
-                                       [this](const Refusals& refusals) {
-                                         copies_->prospects().set_refusals(refusals);
-                                         std::set<metadata::NodeId> nodes;
-                                         for (const auto& [node, why] : refusals)
-                                           nodes.insert(node);
-                                         copies_->set_refusing(nodes);
-                                         membership_->set_refusing(std::move(nodes));
-                                       }});
+  ClusterReports::Options watched;
+  watched.own = report;
+  watched.trouble = [this] { return trouble(); };
+  watched.has_lease = [this] { return has_lease(); };
+  watched.tell_disks = [this](const metadata::State& state, DisksByNode disks) {
+    slow_disks_->step(state, std::move(disks));
+  };
+  watched.tell_refusals = [this](const Refusals& refusals) {
+    copies_->prospects().set_refusals(refusals);
+    std::set<metadata::NodeId> nodes;
+    for (const auto& [node, why] : refusals) nodes.insert(node);
+    copies_->set_refusing(nodes);
+    membership_->set_refusing(std::move(nodes));
+  };
+  peers_->watch(copies_->calls(), std::move(watched));
   // Only now are there contacts to report.
   copies_->leaders().set_reporter([this, report] {
     cluster::NodeReport own = report();

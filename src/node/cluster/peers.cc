@@ -79,27 +79,18 @@ bool Peers::leads_metadata(const metadata::NodeEntry& node) {
   return !answer && answer.error().code == ErrorCode::kConflict;
 }
 
-void Peers::watch(cluster::DataCalls& calls, Watched own) {
-  reports_ = std::make_unique<ClusterReports>(
-      metadata_, calls,
-      ClusterReports::Options{
-          .own_name = config_.cluster.node_id,
-          .own = std::move(own.report),
-          .clock_skew_max = in_ms(config_.cluster.max_clock_skew),
-          .warn = log_.at(Severity::kWarning),
-          .clock = &clock_,
-          .tell_retention =
-              [this](const std::map<std::string, std::string>& texts) {
-                may_expire_ = retention_->set_reported(texts) && clock_.is_agreed();
-              },
-          .silence = in_ms(config_.cluster.lease_duration),
-          .trouble = std::move(own.trouble),
-          .runs = [this](const metadata::NodeEntry& node) { return runs(node); },
-          .has_lease = std::move(own.has_lease),
-          .tell_disks = std::move(own.tell_disks),
-          .leads_metadata =
-              [this](const metadata::NodeEntry& node) { return leads_metadata(node); },
-          .tell_refusals = std::move(own.tell_refusals)});
+void Peers::watch(cluster::DataCalls& calls, ClusterReports::Options options) {
+  options.own_name = config_.cluster.node_id;
+  options.clock_skew_max = in_ms(config_.cluster.max_clock_skew);
+  options.warn = log_.at(Severity::kWarning);
+  options.clock = &clock_;
+  options.tell_retention = [this](const std::map<std::string, std::string>& texts) {
+    may_expire_ = retention_->set_reported(texts) && clock_.is_agreed();
+  };
+  options.silence = in_ms(config_.cluster.lease_duration);
+  options.runs = std::bind_front(&Peers::runs, this);
+  options.leads_metadata = std::bind_front(&Peers::leads_metadata, this);
+  reports_ = std::make_unique<ClusterReports>(metadata_, calls, std::move(options));
   clock_check_ = log_.problems().add_scoped(std::bind_front(&Peers::check_clock, this));
   watch_store();
   // Until then nothing is hidden for its age. The others answer at once, if they are there.

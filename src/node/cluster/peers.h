@@ -29,17 +29,10 @@ class Peers {
 
   // At the start. Errors: as many have another object store as share this node's.
   Result<> compare_stores(const metadata::State& state, cluster::DataCalls& calls);
-  // This node, as others see it, and who is told of them. All must outlive stop().
-  struct Watched {
-    std::function<cluster::NodeReport()> report;
-    std::function<std::optional<storage::Trouble>()> trouble;
-    std::function<bool()> has_lease;
-    std::function<void(const metadata::State&, DisksByNode)> tell_disks;
-    std::function<void(const Refusals&)> tell_refusals;
-  };
   // From now on the others are asked, until stop(). Waits a moment for their clocks, and starts
-  // retention().
-  void watch(cluster::DataCalls& calls, Watched own);
+  // retention(). The caller sets `own`, `trouble`, `has_lease`, `tell_disks` and `tell_refusals`,
+  // which must outlive stop().
+  void watch(cluster::DataCalls& calls, ClusterReports::Options options);
   // Idempotent.
   void stop();
 

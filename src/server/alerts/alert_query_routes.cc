@@ -116,14 +116,13 @@ Result<Response> AlertRoutes::history(const Request& request, queries::QueryCont
   alerts::Scan scan{query, context.now_ns(), bounds.from_ns, bounds.to_ns};
   scan.text =
       TRY(readable_history(runner, scan, access)) + fmt::format(" | head {} | table _raw", limit);
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object().name("history").begin_array();
+  event::JsonObject out;
+  out.name("history").begin_array();
   TRY(runner.run(scan, [&](const event::EventBatch& batch, std::size_t row) {
     write_history_line(out, event::text(batch.fields().front().column->view(row)));
   }));
-  out.end_array().end_object();
-  return data_response(text);
+  out.end_array();
+  return data_response(out.finish());
 }
 
 Result<Response> AlertRoutes::test(const Request& request, queries::QueryContext& context) {

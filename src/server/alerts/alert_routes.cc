@@ -20,10 +20,9 @@ Result<Response> AlertRoutes::list(const Request& request) {
   const auth::Access access(request.caller.get());
   const alerting::RuleList list = parts_.rule_lists.list(access.encode());
   const config::AlertsConfig known = parts_.dispatcher.configuration();
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object().member(
-      "can_edit", request.caller == nullptr || request.caller->may(auth::Permission::kAlerts));
+  event::JsonObject out;
+  out.member("can_edit",
+             request.caller == nullptr || request.caller->may(auth::Permission::kAlerts));
   out.member("evaluator", list.evaluator)
       .name("problems")
       .strings(list.problems)
@@ -35,8 +34,8 @@ Result<Response> AlertRoutes::list(const Request& request) {
           .member("name", own_receiver_name(receiver))
           .member("type", to_string(receiver.type))
           .end_object();
-  out.end_array().name("rules").raw(list.rules).end_object();
-  return data_response(text);
+  out.end_array().name("rules").raw(list.rules);
+  return data_response(out.finish());
 }
 
 Result<Response> AlertRoutes::group(const Request& request) {
@@ -53,13 +52,12 @@ Result<Response> AlertRoutes::group(const Request& request) {
     return foreign_audience(access, *named);
   if (record == nullptr) return missing_definition(catalog::kAlertsKind, name);
   const catalog::Node document = TRY(catalog::parse_document(record->body));
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object().member("name", name).member("revision", record->revision);
+  event::JsonObject out;
+  out.member("name", name).member("revision", record->revision);
   out.member("from_apply", record->from_apply).member("text", record->body);
   auth::write_owner(out, record->audience, auth::decode_ownership(record->ownership));
-  out.name("group").raw(to_json(TRY(group_of(document)))).end_object();
-  return data_response(text);
+  out.name("group").raw(to_json(TRY(group_of(document))));
+  return data_response(out.finish());
 }
 
 void AlertRoutes::add_to(Router& router, RouteQueue& work) {

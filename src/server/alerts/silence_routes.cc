@@ -129,9 +129,8 @@ std::string silence_json(const alerting::RuleTable& table, const auth::Access& v
     for (const alerts::Alert& alert : slot->state->alerts)
       if (silence.matches(alert.labels)) ++matches;
   }
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object().member("id", silence.id).member("rule", silence.rule);
+  event::JsonObject out;
+  out.member("id", silence.id).member("rule", silence.rule);
   if (!silence.group.empty()) out.member("group", silence.group);
   if (!silence.audience.empty()) out.member("audience", silence.audience);
   alerts::write_labels(out.name("labels"), is_hidden ? alerts::Labels() : silence.labels);
@@ -139,8 +138,8 @@ std::string silence_json(const alerting::RuleTable& table, const auth::Access& v
   alerts::write_time(out, "starts_at", silence.starts_ns);
   alerts::write_time(out, "ends_at", silence.ends_ns);
   out.member("comment", is_hidden ? "" : silence.comment).member("created_by", silence.created_by);
-  out.member("matches", is_hidden ? 0 : matches).end_object();
-  return text;
+  out.member("matches", is_hidden ? 0 : matches);
+  return out.finish();
 }
 
 metadata::RecordChange silence_change(metadata::RecordChange::Action action,
@@ -166,9 +165,8 @@ void audit_silence(const Request& request, const char* change, const std::string
 Result<Response> AlertRoutes::list_silences(const Request& request) {
   const auth::Access access(request.caller.get());
   catch_up();
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object().name("silences").begin_array();
+  event::JsonObject out;
+  out.name("silences").begin_array();
   parts_.evaluator.inspect(true, [&](const alerting::EvaluatorStatus& now) {
     std::vector<Silence> silences = now.table.silences();
     std::ranges::sort(silences, {}, &Silence::ends_ns);
@@ -176,8 +174,8 @@ Result<Response> AlertRoutes::list_silences(const Request& request) {
       if (now.now_ns < silence.ends_ns && access.sees(silence.audience))
         out.raw(silence_json(now.table, access, silence));
   });
-  out.end_array().end_object();
-  return data_response(text);
+  out.end_array();
+  return data_response(out.finish());
 }
 
 Result<Response> AlertRoutes::add_silence(const Request& request) {

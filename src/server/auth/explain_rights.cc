@@ -85,9 +85,8 @@ Result<std::string> explain_rights(Gate& gate, queries::QueryService& service,
   const auth::RoleSetPtr roles = gate.authority().roles();
   const std::int64_t now_ns = gate.authority().clock().wall_ns();
   queries::RoleFieldCheck fields(service, &request.caller->rights());
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object().name("grants").begin_array();
+  event::JsonObject out;
+  out.name("grants").begin_array();
   for (const metadata::ApiKeyPtr& key : TRY(keys_to_explain(gate, request, *roles))) {
     const auth::Rights rights(key, roles.get());
     for (const auth::RolePtr& grant : rights.grants())
@@ -98,8 +97,8 @@ Result<std::string> explain_rights(Gate& gate, queries::QueryService& service,
     for (const auto& [name, problem] : rights.lost_roles())
       write_grant(out, *key, {.name = name}, "the role grants nothing because " + problem);
   }
-  out.end_array().end_object();
-  return text;
+  out.end_array();
+  return out.finish();
 }
 
 }  // namespace lynxdb::server

@@ -54,12 +54,11 @@ Result<std::string> loki_detected_fields(const LokiQuery& query) {
   const std::size_t limit = TRY(detected_limit(query.parameters));
   const auto fields = TRY(detect_fields(query, {.fields_max = limit}));
   if (fields.empty()) return std::string("{}");
-  std::string json;
-  event::JsonWriter out(json);
-  out.begin_object().name("fields").begin_array();
+  event::JsonObject out;
+  out.name("fields").begin_array();
   for (const logql::DetectedField& field : fields) write_detected_field(field, out);
-  out.end_array().member("limit", limit).end_object();
-  return json;
+  out.end_array().member("limit", limit);
+  return out.finish();
 }
 
 Result<std::string> loki_detected_values(const LokiQuery& query) {
@@ -67,11 +66,10 @@ Result<std::string> loki_detected_values(const LokiQuery& query) {
   const std::string name(query.request.path_parameters.get("name"));
   const auto fields = TRY(detect_fields(query, {.values_max = limit, .only_label = name}));
   if (fields.empty() || fields.front().values.empty()) return std::string("{}");
-  std::string json;
-  event::JsonWriter out(json);
-  out.begin_object().name("values").strings(fields.front().values);
-  out.member("limit", limit).end_object();
-  return json;
+  event::JsonObject out;
+  out.name("values").strings(fields.front().values);
+  out.member("limit", limit);
+  return out.finish();
 }
 
 }  // namespace lynxdb::server

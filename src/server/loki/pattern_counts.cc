@@ -121,9 +121,8 @@ std::vector<PatternCount> count_patterns(const PatternSample& sample,
 }
 
 std::string pattern_counts_json(const std::vector<PatternCount>& counts, double weight) {
-  std::string json;
-  event::JsonWriter out(json);
-  out.begin_object().member("status", "success");
+  event::JsonObject out;
+  out.member("status", "success");
   if (weight > 1)
     out.name("warnings").begin_array().string("the counts are estimates from a sample").end_array();
   out.name("data").begin_array();
@@ -136,8 +135,8 @@ std::string pattern_counts_json(const std::vector<PatternCount>& counts, double 
     }
     out.end_array().end_object();
   }
-  out.end_array().end_object();
-  return json;
+  out.end_array();
+  return out.finish();
 }
 
 }  // namespace

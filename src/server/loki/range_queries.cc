@@ -186,10 +186,9 @@ Result<std::string> loki_instant_query(const LokiQuery& query) {
 
 Result<std::string> loki_format_query(const LokiQuery& query) {
   const logql::ExprPtr expr = TRY(query.expression());
-  std::string json;
-  event::JsonWriter out(json);
-  out.begin_object().member("status", "success").member("data", logql::to_text(*expr)).end_object();
-  return json;
+  event::JsonObject out;
+  out.member("status", "success").member("data", logql::to_text(*expr));
+  return out.finish();
 }
 
 }  // namespace lynxdb::server

@@ -60,28 +60,25 @@ void submit_loki_query(HttpQueries& service, const ExchangePtr& exchange, LokiEn
 }
 
 std::string loki_build_json(const Api& api) {
-  std::string json;
-  event::JsonWriter out(json);
-  out.begin_object().member("version", kEmulatedLokiVersion);
+  event::JsonObject out;
+  out.member("version", kEmulatedLokiVersion);
   out.member("revision", "lynxdb-" + api.version);
   for (const std::string_view name : {"branch", "buildUser", "buildDate", "goVersion"})
     out.member(name, "");
-  out.end_object();
-  return json;
+  return out.finish();
 }
 
 std::string drilldown_limits_json(const Api& api) {
   const spl2::LogqlOptions options = api.query.limits().logql;
-  std::string json;
-  event::JsonWriter out(json);
-  out.begin_object().member("version", kEmulatedLokiVersion);
+  event::JsonObject out;
+  out.member("version", kEmulatedLokiVersion);
   out.member("pattern_ingester_enabled", true).name("limits").begin_object();
   out.member("retention_period", "0s");  // No limit on time ranges: each index has its own.
   out.member("max_entries_limit_per_query", options.lines_max);
   out.member("max_query_series", options.series_max);
   out.member("volume_enabled", true).member("discover_log_levels", true);
-  out.end_object().end_object();
-  return json;
+  out.end_object();
+  return out.finish();
 }
 
 void add_loki_read_route(Router& router, std::string_view path, const Handler& handler) {

@@ -31,14 +31,13 @@ Response ruler_yaml_response(const catalog::Node& tree) {
 }
 
 Response accepted_rule_change(const catalog::Plan& plan) {
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object().member("status", "success").name("data").null();
+  event::JsonObject out;
+  out.member("status", "success").name("data").null();
   out.name("warnings").begin_array();
   for (const auto* sentences : {&plan.warnings, &plan.notes})
     for (const std::string& sentence : *sentences) out.string(sentence);
-  out.end_array().end_object();
-  return loki_json_response(std::move(text), 202);
+  out.end_array();
+  return loki_json_response(out.finish(), 202);
 }
 
 std::optional<RulerGroup> read_stored_ruler_group(const metadata::RecordPtr& record) {

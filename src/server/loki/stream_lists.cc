@@ -137,13 +137,12 @@ Result<std::string> loki_detected_labels(const LokiQuery& query) {
     return check_loki_size(bytes, hashes.size());
   }));
   if (hashes.empty()) return std::string("{}");
-  std::string json;
-  event::JsonWriter out(json);
-  out.begin_object().name("detectedLabels").begin_array();
+  event::JsonObject out;
+  out.name("detectedLabels").begin_array();
   for (const auto& [name, values] : hashes)
     out.begin_object().member("label", name).member("cardinality", values.size()).end_object();
-  out.end_array().end_object();
-  return json;
+  out.end_array();
+  return out.finish();
 }
 
 }  // namespace lynxdb::server

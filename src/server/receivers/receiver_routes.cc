@@ -36,9 +36,8 @@ Response receiver_list(Api& api, const Request& request) {
   const alerting::ReceiverOverview all = api.receivers.overview();
   config::AlertsConfig known = api.receivers.dispatcher().configuration();
   std::ranges::sort(known.receivers, {}, &config::ReceiverConfig::name);
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object().name("receivers").begin_array();
+  event::JsonObject out;
+  out.name("receivers").begin_array();
   for (const config::ReceiverConfig& receiver : known.receivers) {
     if (!is_monitor && !may_notify(access, receiver)) continue;
     out.begin_object()
@@ -52,24 +51,19 @@ Response receiver_list(Api& api, const Request& request) {
       write_receiver_state(out, *state);
     out.end_object();
   }
-  out.end_array()
-      .name("problems")
-      .strings(is_monitor ? all.problems : std::vector<std::string>())
-      .end_object();
-  return data_response(text);
+  out.end_array().name("problems").strings(is_monitor ? all.problems : std::vector<std::string>());
+  return data_response(out.finish());
 }
 
 // A refusal by the receiver is a result, not an error: clients and proxies would repeat a 5xx.
 Response test_response(const std::string& name, const std::string& node,
                        const Result<notify::Outcome>& outcome) {
   if (!outcome) return error_response(outcome.error());
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object().member("receiver", name).member("node", node);
+  event::JsonObject out;
+  out.member("receiver", name).member("node", node);
   out.member("delivered", outcome->is_delivered);
   if (!outcome->error.empty()) out.member("error", outcome->error);
-  out.end_object();
-  return data_response(text);
+  return data_response(out.finish());
 }
 
 bool is_notified_by_own_rule(Api& api, const auth::Access& access, const std::string& name) {

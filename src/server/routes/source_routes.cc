@@ -82,13 +82,12 @@ void sources(Api& api, const ExchangePtr& exchange) {
 }
 
 std::string index_json(const IndexStatus& index, const std::string& retention, bool with_figures) {
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object().member("name", index.name);
+  event::JsonObject out;
+  out.member("name", index.name);
   if (index.is_immutable) out.member("immutable", true);
   if (!with_figures) {
-    out.member("retention", retention).end_object();
-    return text;
+    out.member("retention", retention);
+    return out.finish();
   }
   out.member("event_count", index.events);
   out.member("storage_bytes", index.storage_bytes).member("retention", retention);
@@ -102,8 +101,7 @@ std::string index_json(const IndexStatus& index, const std::string& retention, b
         static_cast<double>(index.max_size_bytes) / static_cast<double>(index.storage_bytes);
     out.member("days_that_fit", std::round(days * room * 100) / 100);
   }
-  out.end_object();
-  return text;
+  return out.finish();
 }
 
 void indexes(Api& api, const ExchangePtr& exchange) {

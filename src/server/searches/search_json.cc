@@ -78,9 +78,8 @@ Result<catalog::Schedule> read_schedule_request(std::string_view body, catalog::
 
 std::string search_json(const SavedSearch& search, const auth::Access& viewer,
                         const schedules::Scheduler& scheduler) {
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object().member("id", search.id);
+  event::JsonObject out;
+  out.member("id", search.id);
   for (const catalog::SearchMember& member : catalog::kSearchMembers)
     out.member(member.api_name, search.*member.text);
   if (!search.dialect.empty()) out.member("dialect", search.dialect);
@@ -92,8 +91,7 @@ std::string search_json(const SavedSearch& search, const auth::Access& viewer,
   write_owner(out, search.audience, owner);
   if (owner.is_shared) out.member("shared", true);
   if (viewer.trust(owner) != auth::Trust::kTrusted) out.member("trusted", false);
-  out.end_object();
-  return text;
+  return out.finish();
 }
 
 }  // namespace lynxdb::server

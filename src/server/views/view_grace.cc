@@ -27,9 +27,8 @@ std::string retired_view_json(const metadata::View& view, const metadata::ViewRe
       retired.until_ns != 0
           ? retired.until_ns
           : retention::grace_end_ns(now_ns, std::chrono::nanoseconds(retired.grace_ns));
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object().member("name", view.defined_name()).member("id", view.name);
+  event::JsonObject out;
+  out.member("name", view.defined_name()).member("id", view.name);
   out.member("status", std::string_view(retired.definition.empty() ? "shrunk" : "dropped"));
   out.member("delete_at", event::ValueView::timestamp(until_ns)).member("rows", rows);
   out.member("max_groups", view.groups_max)
@@ -41,8 +40,7 @@ std::string retired_view_json(const metadata::View& view, const metadata::ViewRe
              view.retention_ns == 0 ? event::ValueView() : event::ValueView::string(period));
   out.member("error",
              view.error.empty() ? event::ValueView() : event::ValueView::string(view.error));
-  out.end_object();
-  return text;
+  return out.finish();
 }
 
 // Whether it stores buckets that its retention hides, and has yet to delete them.

@@ -103,9 +103,8 @@ void BackfillProgress::add(const metadata::SegmentEntry& segment, std::int64_t c
 }
 
 std::string ViewReport::json(std::int64_t now_ns) const {
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object().member("name", view.name).member("kind", "aggregation");
+  event::JsonObject out;
+  out.member("name", view.name).member("kind", "aggregation");
   out.member("status", status)
       .member("query", views::StoredQuery::of(view.newest().queries.back()).text);
   out.member("version", view.newest().number);
@@ -126,8 +125,7 @@ std::string ViewReport::json(std::int64_t now_ns) const {
   write_view_columns(out, *layout);
   write_view_sizes(out.name("stats").begin_object(), view.serving().parts);
   out.end_object().name("backfill").raw(is_view_building(view) ? backfill_json(now_ns) : "null");
-  out.end_object();
-  return text;
+  return out.finish();
 }
 
 std::string ViewReport::backfill_json(std::int64_t now_ns) const {
@@ -135,9 +133,8 @@ std::string ViewReport::backfill_json(std::int64_t now_ns) const {
   const double seconds = std::max(static_cast<double>(now_ns - started_ns) / 1e9, 1.0);
   const auto processed = static_cast<double>(progress.processed);
   const double share = progress.total == 0 ? 0 : processed / static_cast<double>(progress.total);
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object().member("status", view_activity(view, "idle"));
+  event::JsonObject out;
+  out.member("status", view_activity(view, "idle"));
   out.member("percent", is_view_building(view) ? static_cast<int>(share * 100) : 100);
   if (shows_input) {
     out.member("total", progress.total).member("processed", progress.processed);
@@ -149,8 +146,8 @@ std::string ViewReport::backfill_json(std::int64_t now_ns) const {
                      : event::ValueView());
   out.member("started_at", event::ValueView::timestamp(started_ns)).name("errors").begin_array();
   if (!view.error.empty()) out.string(view.error);
-  out.end_array().end_object();
-  return text;
+  out.end_array();
+  return out.finish();
 }
 
 Result<std::vector<ViewReport>> report_views(const metadata::State& state,

@@ -3,11 +3,12 @@
 #include <algorithm>
 #include <map>
 
-#include "services/alerts/codec.h"
+#include "platform/base/bytes.h"
+#include "platform/base/field_codec.h"
 
 namespace lynxdb::notify {
 
-static void fields(auto& io, alerts::RecordOf<ReceiverStatus> auto& one) {
+static void layout(auto& io, base::MaybeConst<ReceiverStatus> auto& one) {
   io(one.name, one.type, one.error, one.queued, one.delivered, one.failed, one.failed_attempts,
      one.last_success_ns, one.last_failure_ns);
 }
@@ -47,16 +48,16 @@ std::string receiver_disagreement(const std::vector<ReceiverReport>& reports) {
 }  // namespace
 
 std::string ReceiverReport::encode() const {
-  alerts::FieldWriter writer;
-  writer(node, fingerprint, heartbeat_error, receivers);
-  return writer.out;
+  std::string bytes;
+  base::FieldWriter{bytes}(node, fingerprint, heartbeat_error, receivers);
+  return bytes;
 }
 
 Result<ReceiverReport> ReceiverReport::decode(std::string_view bytes) {
-  alerts::FieldReader reader{base::ByteReader(bytes)};
+  base::ByteReader in(bytes);
   ReceiverReport report;
-  reader(report.node, report.fingerprint, report.heartbeat_error, report.receivers);
-  if (reader.in.failed()) return Error{ErrorCode::kCorruption, "malformed receiver report"};
+  base::FieldReader{in}(report.node, report.fingerprint, report.heartbeat_error, report.receivers);
+  if (in.failed()) return Error{ErrorCode::kCorruption, "malformed receiver report"};
   return report;
 }
 

@@ -5,7 +5,8 @@
 #include <vector>
 
 #include "consensus/metadata/deletes.h"
-#include "services/alerts/codec.h"
+#include "platform/base/bytes.h"
+#include "platform/base/field_codec.h"
 
 namespace lynxdb::alerting {
 namespace {
@@ -36,10 +37,10 @@ DeleteIds last_erased_delete(const metadata::State& state) {
 DeleteIds redacted_deletes(const metadata::Records& records) {
   const metadata::RecordPtr record = records.find(kRedactionKind, kRedactionName);
   if (record == nullptr) return {};
-  alerts::FieldReader reader{base::ByteReader(record->body)};
+  base::ByteReader in(record->body);
   std::vector<std::string> ids;
-  reader(ids);
-  return reader.in.failed() ? DeleteIds() : DeleteIds(ids.begin(), ids.end());
+  base::FieldReader{in}(ids);
+  return in.failed() ? DeleteIds() : DeleteIds(ids.begin(), ids.end());
 }
 
 std::uint64_t redaction_revision(const metadata::Records& records) {
@@ -48,11 +49,11 @@ std::uint64_t redaction_revision(const metadata::Records& records) {
 }
 
 metadata::RecordChange put_redacted_deletes(const DeleteIds& ids, std::uint64_t revision) {
-  alerts::FieldWriter writer;
-  writer(std::vector<std::string>(ids.begin(), ids.end()));
+  std::string bytes;
+  base::FieldWriter{bytes}(std::vector<std::string>(ids.begin(), ids.end()));
   return {.record = {.kind = kRedactionKind,
                      .name = kRedactionName,
-                     .body = std::move(writer.out),
+                     .body = std::move(bytes),
                      .is_transient = true},
           .expected = revision};
 }

@@ -2,24 +2,25 @@
 
 #include <utility>
 
+#include "platform/base/bytes.h"
+#include "platform/base/field_codec.h"
 #include "services/alerting/alert_report.h"
-#include "services/alerts/codec.h"
 #include "services/messages/fixed_frame.h"
 
 namespace lynxdb::alerting {
 
 std::string RuleList::encode() const {
-  alerts::FieldWriter writer;
-  if (!rules.empty()) writer(problems, rules);
-  return writer.out;
+  std::string bytes;
+  if (!rules.empty()) base::FieldWriter{bytes}(problems, rules);
+  return bytes;
 }
 
 Result<RuleList> RuleList::decode(std::string_view bytes) {
   RuleList list;
   if (bytes.empty()) return list;
-  alerts::FieldReader reader{base::ByteReader(bytes)};
-  reader(list.problems, list.rules);
-  if (reader.in.failed()) return Error{ErrorCode::kCorruption, "malformed list of rules"};
+  base::ByteReader in(bytes);
+  base::FieldReader{in}(list.problems, list.rules);
+  if (in.failed()) return Error{ErrorCode::kCorruption, "malformed list of rules"};
   return list;
 }
 

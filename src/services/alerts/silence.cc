@@ -2,8 +2,9 @@
 
 #include <algorithm>
 
+#include "platform/base/bytes.h"
+#include "platform/base/field_codec.h"
 #include "platform/base/wildcard.h"
-#include "services/alerts/codec.h"
 #include "services/auth/permission.h"
 
 namespace lynxdb::alerts {
@@ -13,7 +14,7 @@ constexpr std::uint64_t kSilenceVersion = 1;
 
 }  // namespace
 
-static void fields(auto& io, RecordOf<Silence> auto& silence) {
+static void layout(auto& io, base::MaybeConst<Silence> auto& silence) {
   io(silence.id, silence.audience, silence.rule, silence.group, silence.labels, silence.starts_ns,
      silence.ends_ns, silence.comment, silence.created_by);
 }
@@ -33,17 +34,17 @@ bool Silence::matches(const Labels& alert_labels) const {
 }
 
 std::string encode_silence(const Silence& silence) {
-  FieldWriter writer;
-  writer(kSilenceVersion, silence);
-  return writer.out;
+  std::string bytes;
+  base::FieldWriter{bytes}(kSilenceVersion, silence);
+  return bytes;
 }
 
 Result<Silence> decode_silence(std::string_view bytes) {
-  FieldReader reader{base::ByteReader(bytes)};
+  base::ByteReader in(bytes);
   std::uint64_t version = 0;
   Silence silence;
-  reader(version, silence);
-  if (reader.in.failed() || version != kSilenceVersion)
+  base::FieldReader{in}(version, silence);
+  if (in.failed() || version != kSilenceVersion)
     return Error{ErrorCode::kCorruption, "a stored silence is damaged"};
   return silence;
 }

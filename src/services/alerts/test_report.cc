@@ -50,9 +50,8 @@ Result<std::string> test_rules(const Runner& runner, std::span<const Rule> rules
                                bool is_complete, const TestLimits& limits) {
   using Steady = std::chrono::steady_clock;
   const Steady::time_point end = Steady::now() + limits.time;
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object().name("rules").begin_array();
+  event::JsonObject out;
+  out.name("rules").begin_array();
   std::int64_t rules_left = std::ssize(rules);
   for (const Rule& rule : rules) {
     if (limits.is_cancelled()) return Error{ErrorCode::kCancelled, "the test was cancelled"};
@@ -77,8 +76,8 @@ Result<std::string> test_rules(const Runner& runner, std::span<const Rule> rules
         .strings(test_hints(runner, rule, *result, deadline - Steady::now()))
         .end_object();
   }
-  out.end_array().end_object();
-  return text;
+  out.end_array();
+  return out.finish();
 }
 
 void write_labels(event::JsonWriter& out, const Labels& labels) {

@@ -25,13 +25,11 @@ void write_sorted(event::JsonWriter& out, std::string_view name,
 }
 
 std::string audience_of_scope(const Role& scope) {
-  std::string text;
-  if (scope.is_unrestricted()) return text;
-  event::JsonWriter out(text);
-  write_sorted(out.begin_object(), "indexes", scope.indexes);
+  if (scope.is_unrestricted()) return "";
+  event::JsonObject out;
+  write_sorted(out, "indexes", scope.indexes);
   write_sorted(out, "sources", scope.sources);
-  out.end_object();
-  return text;
+  return out.finish();
 }
 
 std::vector<std::string> names_for_rules(const std::vector<RolePtr>& roles) {
@@ -42,11 +40,9 @@ std::vector<std::string> names_for_rules(const std::vector<RolePtr>& roles) {
 }
 
 std::string audience_of_roles(const std::vector<RolePtr>& roles) {
-  std::string text;
-  event::JsonWriter out(text);
-  write_sorted(out.begin_object(), "roles", names_for_rules(roles));
-  out.end_object();
-  return text;
+  event::JsonObject out;
+  write_sorted(out, "roles", names_for_rules(roles));
+  return out.finish();
 }
 
 std::vector<RolePtr> roles_with(const Rights& rights, const auto& is_wanted) {

@@ -10,16 +10,14 @@ namespace lynxdb::auth {
 namespace {
 
 std::string line_of(const AuditRecord& record, std::int64_t time_ns, std::uint64_t count = 0) {
-  std::string line;
-  event::JsonWriter out(line);
-  out.begin_object().member("_time", event::ValueView::timestamp(time_ns));
+  event::JsonObject out;
+  out.member("_time", event::ValueView::timestamp(time_ns));
   for (const auto& [name, text] : record.fields)
     if (!text.empty()) out.member(name, event::with_valid_utf8(redacted(text)));
   for (const auto& [name, number] : record.numbers) out.member(name, number);
   if (record.status != 0) out.member("status", record.status);
   if (count != 0) out.member("count", count);
-  out.end_object();
-  return line + '\n';
+  return out.finish() + '\n';
 }
 
 }  // namespace

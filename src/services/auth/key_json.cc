@@ -116,9 +116,8 @@ Result<std::int64_t> read_rotation_request(std::string_view body, std::int64_t n
 
 std::string key_json(const metadata::ApiKey& key, std::int64_t now_ns, std::string_view token,
                      std::span<const KeySecret> secrets) {
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object().member("id", key.id).member("name", key.name);
+  event::JsonObject out;
+  out.member("id", key.id).member("name", key.name);
   out.member("prefix", secrets.empty() ? key.prefix : secrets.back().prefix);
   out.member("scope", to_string(key.scope)).member("root", key.is_root);
   out.member("state", key.is_revoked()          ? "revoked"
@@ -149,8 +148,7 @@ std::string key_json(const metadata::ApiKey& key, std::int64_t now_ns, std::stri
     out.end_array();
   }
   if (!token.empty()) out.member("token", token);
-  out.end_object();
-  return text;
+  return out.finish();
 }
 
 }  // namespace lynxdb::auth

@@ -87,16 +87,13 @@ std::vector<RolePtr> roles_of_rules(std::string_view team, const Ownership& owne
 std::string encode_reads(std::span<const Role> grants) {
   std::set<std::string> items;
   for (const Role& grant : grants) {
-    std::string item;
-    event::JsonWriter out(item);
-    out.begin_object();
+    event::JsonObject out;
     for (const auto& [name, list] : kGrantLists) {
       if ((grant.*list).empty()) continue;
       out.name(name).strings(grant.*list);
     }
     if (!grant.where.empty()) out.member("where", grant.where);
-    out.end_object();
-    items.insert(std::move(item));
+    items.insert(out.finish());
   }
   std::string text;
   event::JsonWriter out(text);

@@ -16,15 +16,14 @@ namespace {
 
 // Roles that cannot read have no audience, but shippers must not all share one tenant.
 std::string tenant_of_shipper(const Rights& rights) {
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object().name("roles").begin_array();
+  event::JsonObject out;
+  out.name("roles").begin_array();
   for (const RolePtr& grant : rights.grants()) {
     if (grant->is_unrestricted()) return "";
     out.string(grant->name);
   }
-  out.end_array().end_object();
-  return text;
+  out.end_array();
+  return out.finish();
 }
 
 }  // namespace

@@ -32,9 +32,7 @@ std::vector<event::JsonMember> members_of_record(std::string_view line) {
 }
 
 std::string redact_record(const ErasedValues& values, std::string_view line) {
-  std::string result;
-  event::JsonWriter out(result);
-  out.begin_object();
+  event::JsonObject out;
   bool has_changed = false;
   for (const event::JsonMember& member : members_of_record(line)) {
     if (member.value.type() != event::Type::kString || !may_quote_events(member.name)) {
@@ -45,8 +43,7 @@ std::string redact_record(const ErasedValues& values, std::string_view line) {
     has_changed = has_changed || text != member.value.as_string();
     out.member(member.name, text);
   }
-  out.end_object();
-  return has_changed ? result : std::string(line);
+  return has_changed ? out.finish() : std::string(line);
 }
 
 event::EventBatch redact_records(const ErasedValues& values, const event::EventBatch& records) {

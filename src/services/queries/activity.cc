@@ -206,9 +206,8 @@ void Activity::write_state(event::JsonWriter& out, std::int64_t ttl_ns) const {
 Result<std::string> Activity::json(std::int64_t ttl_ns, std::uint64_t offset,
                                    std::uint64_t limit) const {
   constexpr std::size_t kListedTextBytes = 4096;
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object().member("type", about_.kind).member("id", id_);
+  event::JsonObject out;
+  out.member("type", about_.kind).member("id", id_);
   if (is_job()) out.member("job_id", id_);
   out.member(
       "query",
@@ -230,8 +229,7 @@ Result<std::string> Activity::json(std::int64_t ttl_ns, std::uint64_t offset,
   if (result.json)
     out.name(meta.empty() ? "partial_results" : "results").raw(TRY(result.json(offset, limit)));
   if (result.json && !meta.empty()) out.name("meta").raw(meta);
-  out.end_object();
-  return text;
+  return out.finish();
 }
 
 }  // namespace lynxdb::queries

@@ -268,17 +268,15 @@ std::string QueryContext::meta_json(std::vector<std::string> hints) const {
   if (first_query_ != nullptr && slow_ms > 0 && took_ms() >= slow_ms)
     if (std::string hint = view_hint(*view_, *first_query_); !hint.empty())
       hints.push_back(std::move(hint));
-  std::string text;
-  event::JsonWriter out(text);
-  out.begin_object().member("took_ms", took_ms()).member("scanned", scanned());
+  event::JsonObject out;
+  out.member("took_ms", took_ms()).member("scanned", scanned());
   out.member("query_id", id());
   if (!hints.empty()) {
     out.name("hints").strings(hints);
   }
   write_missing(out);
   if (view_ != nullptr) write_stats(out, *view_, spilled_bytes_);
-  out.end_object();
-  return text;
+  return out.finish();
 }
 
 }  // namespace lynxdb::queries

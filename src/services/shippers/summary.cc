@@ -5,71 +5,26 @@
 #include <map>
 #include <utility>
 
-#include "consensus/metadata/api_key.h"
 #include "data/event/json_writer.h"
 #include "platform/base/bytes.h"
+#include "platform/base/field_codec.h"
 
 namespace lynxdb::shippers {
+
+void layout(auto& io, base::MaybeConst<Refusals> auto& refusals) {
+  io(refusals.cause, refusals.message, refusals.remedy, refusals.is_retryable, refusals.count,
+     refusals.events, refusals.last_seen_ns);
+}
+
+void layout(auto& io, base::MaybeConst<Summary> auto& summary) {
+  auto& id = summary.identity;
+  io(id.protocol, id.client, id.agent, id.key_id, id.key_name);
+  io(summary.events, summary.events_last_minute, summary.refused_events, summary.refused_requests);
+  io(summary.first_seen_ns, summary.last_seen_ns, summary.last_accepted_ns);
+  io(summary.indexes, summary.sources, summary.refusals, summary.warning);
+}
+
 namespace {
-
-void put_time(std::int64_t ns, std::string& out) {
-  base::put_varint(static_cast<std::uint64_t>(ns), out);
-}
-std::int64_t read_time(base::ByteReader& in) { return static_cast<std::int64_t>(in.varint()); }
-
-void put_refusals(const Refusals& refusals, std::string& out) {
-  for (const std::string* text : {&refusals.cause, &refusals.message, &refusals.remedy})
-    base::put_string(*text, out);
-  base::put_varint(refusals.is_retryable ? 1 : 0, out);
-  base::put_varint(refusals.count, out);
-  base::put_varint(refusals.events, out);
-  put_time(refusals.last_seen_ns, out);
-}
-
-Refusals read_refusals(base::ByteReader& in) {
-  return {.cause = std::string(in.string()),
-          .message = std::string(in.string()),
-          .remedy = std::string(in.string()),
-          .is_retryable = in.varint() != 0,
-          .count = in.varint(),
-          .events = in.varint(),
-          .last_seen_ns = read_time(in)};
-}
-
-void put_summary(const Summary& summary, std::string& out) {
-  const Identity& id = summary.identity;
-  for (const std::string* text : {&id.protocol, &id.client, &id.agent, &id.key_id, &id.key_name})
-    base::put_string(*text, out);
-  for (const std::uint64_t count : {summary.events, summary.events_last_minute,
-                                    summary.refused_events, summary.refused_requests})
-    base::put_varint(count, out);
-  for (const std::int64_t ns :
-       {summary.first_seen_ns, summary.last_seen_ns, summary.last_accepted_ns})
-    put_time(ns, out);
-  metadata::put_strings(summary.indexes, out);
-  metadata::put_strings(summary.sources, out);
-  base::put_varint(summary.refusals.size(), out);
-  for (const Refusals& refusals : summary.refusals) put_refusals(refusals, out);
-  base::put_string(summary.warning, out);
-}
-
-Summary read_summary(base::ByteReader& in) {
-  const auto text = [&in] { return std::string(in.string()); };
-  Summary summary{.identity = {text(), text(), text(), text(), text()},
-                  .events = in.varint(),
-                  .events_last_minute = in.varint(),
-                  .refused_events = in.varint(),
-                  .refused_requests = in.varint(),
-                  .first_seen_ns = read_time(in),
-                  .last_seen_ns = read_time(in),
-                  .last_accepted_ns = read_time(in),
-                  .indexes = metadata::read_strings(in),
-                  .sources = metadata::read_strings(in)};
-  for (std::uint64_t left = in.varint(); left > 0 && !in.failed(); --left)
-    summary.refusals.push_back(read_refusals(in));
-  summary.warning = text();
-  return summary;
-}
 
 void add_summary(Summary& total, const Summary& part) {
   total.events += part.events;
@@ -130,18 +85,14 @@ void add_refusals(Summary& summary, Refusals more) {
 
 std::string encode_report(const NodeReport& report) {
   std::string out;
-  base::put_string(report.node, out);
-  base::put_varint(report.evicted, out);
-  base::put_varint(report.shippers.size(), out);
-  for (const Summary& summary : report.shippers) put_summary(summary, out);
+  base::FieldWriter{out}(report.node, report.evicted, report.shippers);
   return out;
 }
 
 Result<NodeReport> decode_report(std::string_view bytes) {
   base::ByteReader in(bytes);
-  NodeReport report{.node = std::string(in.string()), .evicted = in.varint()};
-  for (std::uint64_t left = in.varint(); left > 0 && !in.failed(); --left)
-    report.shippers.push_back(read_summary(in));
+  NodeReport report;
+  base::FieldReader{in}(report.node, report.evicted, report.shippers);
   // Trailing bytes are ignored, so that a later version can append to the report.
   if (in.failed()) return Error{ErrorCode::kCorruption, "malformed shipper report from a node"};
   return report;

@@ -9,8 +9,8 @@
 
 #include <algorithm>
 #include <array>
-#include <memory>
 
+#include "platform/base/c_ptr.h"
 #include "services/signin/json.h"
 
 namespace lynxdb::signin {
@@ -41,15 +41,9 @@ constexpr auto kAlgorithms = std::to_array<Algorithm>({
     {"EdDSA", "OKP", nullptr, "Ed25519"},
 });
 
-template <auto Free>
-struct Freeing {
-  void operator()(auto* object) const { Free(object); }
-};
-template <typename T, auto Free>
-using Owned = std::unique_ptr<T, Freeing<Free>>;
-using PublicKey = Owned<EVP_PKEY, EVP_PKEY_free>;
-using BigNumber = Owned<BIGNUM, BN_free>;
-using KeyParts = Owned<OSSL_PARAM_BLD, OSSL_PARAM_BLD_free>;
+using PublicKey = base::CPtr<EVP_PKEY, EVP_PKEY_free>;
+using BigNumber = base::CPtr<BIGNUM, BN_free>;
+using KeyParts = base::CPtr<OSSL_PARAM_BLD, OSSL_PARAM_BLD_free>;
 
 const unsigned char* unsigned_bytes(std::string_view bytes) {
   return reinterpret_cast<const unsigned char*>(bytes.data());
@@ -65,8 +59,8 @@ std::string key_part(const base::Json& jwk, std::string_view name) {
 }
 
 PublicKey key_of_parts(const char* type, const KeyParts& parts) {
-  const Owned<OSSL_PARAM, OSSL_PARAM_free> parameters(OSSL_PARAM_BLD_to_param(parts.get()));
-  const Owned<EVP_PKEY_CTX, EVP_PKEY_CTX_free> context(
+  const base::CPtr<OSSL_PARAM, OSSL_PARAM_free> parameters(OSSL_PARAM_BLD_to_param(parts.get()));
+  const base::CPtr<EVP_PKEY_CTX, EVP_PKEY_CTX_free> context(
       EVP_PKEY_CTX_new_from_name(nullptr, type, nullptr));
   EVP_PKEY* key = nullptr;
   if (parameters && context && EVP_PKEY_fromdata_init(context.get()) == 1)
@@ -118,7 +112,7 @@ std::string curve_signature(std::string_view pair, std::size_t half_bytes) {
   if (pair.size() != 2 * half_bytes) return "";
   BigNumber r = big_number(pair.substr(0, half_bytes));
   BigNumber s = big_number(pair.substr(half_bytes));
-  const Owned<ECDSA_SIG, ECDSA_SIG_free> signature(ECDSA_SIG_new());
+  const base::CPtr<ECDSA_SIG, ECDSA_SIG_free> signature(ECDSA_SIG_new());
   if (!r || !s || !signature || ECDSA_SIG_set0(signature.get(), r.release(), s.release()) != 1)
     return "";
   std::string der(static_cast<std::size_t>(std::max(0, i2d_ECDSA_SIG(signature.get(), nullptr))),
@@ -131,7 +125,7 @@ bool verifies(const PublicKey& key, const Algorithm& algorithm, std::string_view
               std::string signature) {
   if (algorithm.key_type == "EC")
     signature = curve_signature(signature, algorithm.coordinate_bytes);
-  const Owned<EVP_MD_CTX, EVP_MD_CTX_free> context(EVP_MD_CTX_new());
+  const base::CPtr<EVP_MD_CTX, EVP_MD_CTX_free> context(EVP_MD_CTX_new());
   EVP_PKEY_CTX* options = nullptr;
   if (!context || EVP_DigestVerifyInit_ex(context.get(), &options, algorithm.digest, nullptr,
                                           nullptr, key.get(), nullptr) != 1)

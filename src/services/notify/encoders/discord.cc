@@ -56,9 +56,8 @@ Bodies encode_discord(const Envelope& envelope) {
         chosen = digest;
         return code_block(entries_text(digest));
       });
-  std::string body;
-  event::JsonWriter out(body);
-  out.begin_object().name("allowed_mentions").begin_object();
+  event::JsonObject out;
+  out.name("allowed_mentions").begin_object();
   out.name("parse").begin_array().end_array().end_object();
   const bool embeds_link = !chosen.link.empty() && is_embeddable(chosen.link);
   if (!chosen.link.empty() && !embeds_link)
@@ -67,8 +66,8 @@ Bodies encode_discord(const Envelope& envelope) {
   if (embeds_link) out.member("url", chosen.link);
   out.member("color", embed_color(chosen.tone)).member("description", description);
   write_labels(out, "footer", {{"text", chosen.footer}});
-  out.end_object().end_array().end_object();
-  return {body};
+  out.end_object().end_array();
+  return {out.finish()};
 }
 
 }  // namespace lynxdb::notify

@@ -42,17 +42,15 @@ std::string pagerduty_event(const Envelope& envelope, const Alert& alert, bool h
   const bool stands_alone = message.kind == Kind::kLate || message.kind == Kind::kTest;
   const std::string key = "lynxdb-" + identity(message, alert) +
                           (stands_alone ? "-" + std::to_string(alert.starts_ns) : "");
-  std::string body;
-  event::JsonWriter out(body);
-  out.begin_object().member("routing_key", envelope.receiver.token).member("dedup_key", key);
+  event::JsonObject out;
+  out.member("routing_key", envelope.receiver.token).member("dedup_key", key);
   out.member("event_action", alert.is_resolved ? "resolve" : "trigger");
   if (!alert.is_resolved) {
     write_pagerduty_payload(out, message, alert, has_details);
     out.member("client", "LynxDB");
     if (!alert.link.empty()) out.member("client_url", alert.link);
   }
-  out.end_object();
-  return body;
+  return out.finish();
 }
 
 }  // namespace

@@ -45,11 +45,10 @@ void write_slack_context(event::JsonWriter& out, const Digest& digest) {
 }
 
 std::string slack_body(const Digest& digest) {
-  std::string body;
-  event::JsonWriter out(body);
+  event::JsonObject out;
   // `text` is what a phone's notification shows.
   const std::string headline = digest.entries.empty() ? "" : ": " + digest.entries.front().headline;
-  out.begin_object().member("text", slack_escaped(clipped(digest.title + headline, 250)));
+  out.member("text", slack_escaped(clipped(digest.title + headline, 250)));
   out.member("mrkdwn", false).member("unfurl_links", false).name("blocks").begin_array();
   write_slack_block(out, "header", digest.title);
   for (const Digest::Entry& entry : digest.entries) {
@@ -59,8 +58,8 @@ std::string slack_body(const Digest& digest) {
                      : write_slack_block(out, "section", entry.samples);
   }
   write_slack_context(out, digest);
-  out.end_array().end_object();
-  return body;
+  out.end_array();
+  return out.finish();
 }
 
 }  // namespace

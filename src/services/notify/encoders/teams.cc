@@ -44,13 +44,12 @@ void write_card(event::JsonWriter& out, const Digest& digest) {
 }
 
 std::string teams_body(const Digest& digest) {
-  std::string body;
-  event::JsonWriter out(body);
-  out.begin_object().member("type", "message").name("attachments").begin_array();
+  event::JsonObject out;
+  out.member("type", "message").name("attachments").begin_array();
   out.begin_object().member("contentType", "application/vnd.microsoft.card.adaptive");
   write_card(out.name("content"), digest);
-  out.end_object().end_array().end_object();
-  return body;
+  out.end_object().end_array();
+  return out.finish();
 }
 
 }  // namespace

@@ -39,15 +39,14 @@ Bodies encode_telegram(const Envelope& envelope) {
         return absl::StrCat(digest.title, "\n", entries, "\n", digest.link,
                             digest.link.empty() ? "" : "\n", digest.footer);
       });
-  std::string body;
-  event::JsonWriter out(body);
-  out.begin_object().member("chat_id", envelope.receiver.chat_id).member("text", text);
+  event::JsonObject out;
+  out.member("chat_id", envelope.receiver.chat_id).member("text", text);
   out.name("entities").begin_array();
   write_entity(out, "bold", 0, title_length);
   write_entity(out, "pre", title_length + 1, entries_length);
   out.end_array().name("link_preview_options").begin_object().member("is_disabled", true);
-  out.end_object().end_object();
-  return {body};
+  out.end_object();
+  return {out.finish()};
 }
 
 }  // namespace lynxdb::notify

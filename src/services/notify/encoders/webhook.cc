@@ -32,9 +32,8 @@ void write_webhook_alert(event::JsonWriter& out, const Message& message, const A
 
 Bodies encode_webhook(const Envelope& envelope) {
   const Message& message = envelope.message;
-  std::string body;
-  event::JsonWriter out(body);
-  out.begin_object().member("version", "4").member("id", message.id);
+  event::JsonObject out;
+  out.member("version", "4").member("id", message.id);
   out.member("kind", to_string(message.kind)).member("rule", message.rule);
   const bool is_resolved = std::ranges::all_of(message.alerts, &Alert::is_resolved);
   out.member("status", message.report ? "report" : is_resolved ? "resolved" : "firing");
@@ -50,8 +49,8 @@ Bodies encode_webhook(const Envelope& envelope) {
   write_labels(out, "commonAnnotations", common_to_all(message.alerts, &Alert::annotations));
   out.name("alerts").begin_array();
   for (const Alert& alert : message.alerts) write_webhook_alert(out, message, alert);
-  out.end_array().end_object();
-  return {body};
+  out.end_array();
+  return {out.finish()};
 }
 
 }  // namespace lynxdb::notify
