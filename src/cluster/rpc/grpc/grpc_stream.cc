@@ -36,13 +36,12 @@ struct GrpcStream::Call {
   grpc::ClientContext context;
   std::unique_ptr<grpc::ClientAsyncWriter<v1::Frame>> writer;
   std::shared_ptr<grpc::Channel> channel;
-  bool has_tried_socket = false;
+  base::SteadyTime socket_due{};  // When the call is given up to try a socket.
   std::unique_ptr<FrameSocket> socket;
   std::atomic<bool> is_cancelled{false};
 
   // A proxy between the nodes may pass only gRPC. Then the frames stay in the call.
   void try_socket(const Options& options, const v1::Frame& first) {
-    has_tried_socket = true;
     const std::string peer = context.peer();  // Such as ipv6:%5B::1%5D:9400.
     if (!peer.starts_with("ipv")) return;
     const std::string address =
@@ -54,7 +53,8 @@ struct GrpcStream::Call {
   }
 
   bool is_outdated(const Options& options) const {
-    return dialer.is_outdated() || (!has_tried_socket && options.may_use_socket());
+    return dialer.is_outdated() ||
+           (socket == nullptr && options.may_use_socket() && base::steady_now() >= socket_due);
   }
 
   void begin_write(std::vector<std::string> messages) {
@@ -189,7 +189,12 @@ void GrpcStream::write_until_broken(Call& call) {
   bool is_open = call.await();
   if (is_open) call.writer->Write(frame, &call);
   is_open = is_open && call.await();
-  if (is_open && options_.may_use_socket()) call.try_socket(options_, frame);
+  if (is_open && options_.may_use_socket()) {
+    call.try_socket(options_, frame);
+    // A node may only have stalled, whereas a proxy stays, so the pauses grow quickly.
+    socket_failures_ = call.socket != nullptr ? 0 : std::min(socket_failures_ + 1, 6U);
+    call.socket_due = base::steady_now() + std::chrono::seconds(1U << (3 * socket_failures_));
+  }
   while (is_open) is_open = write_next(call) && call.await();
   ++breaks_;
   call.finish();
