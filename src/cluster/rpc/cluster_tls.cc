@@ -1,5 +1,6 @@
 #include "cluster/rpc/cluster_tls.h"
 
+#include <fmt/chrono.h>
 #include <fmt/format.h>
 #include <openssl/bio.h>
 #include <openssl/err.h>
@@ -8,9 +9,7 @@
 #include <openssl/x509_vfy.h>
 
 #include <algorithm>
-#include <chrono>
 #include <ctime>
-#include <format>
 #include <limits>
 #include <string_view>
 #include <utility>
@@ -171,7 +170,7 @@ bool holds(const std::string& path, const std::string& text) {
 }  // namespace
 
 std::string utc_text(std::int64_t unix_s) {
-  return std::format("{:%F %R} UTC", std::chrono::sys_seconds(std::chrono::seconds(unix_s)));
+  return fmt::format("{:%F %R} UTC", fmt::gmtime(unix_s));
 }
 
 std::int64_t end_of_certificate(const X509* certificate) {

@@ -1,8 +1,8 @@
 #include "server/http/response_head.h"
 
-#include <chrono>
+#include <fmt/chrono.h>
+
 #include <ctime>
-#include <format>
 
 namespace lynxdb::server {
 namespace {
@@ -13,8 +13,7 @@ const std::string& date_text() {
   thread_local std::string text;
   const std::time_t now = std::time(nullptr);
   if (now != made) {
-    text =
-        std::format("{:%a, %d %b %Y %T} GMT", std::chrono::sys_seconds(std::chrono::seconds(now)));
+    text = fmt::format("{:%a, %d %b %Y %T} GMT", fmt::gmtime(now));
     made = now;
   }
   return text;
