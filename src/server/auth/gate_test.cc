@@ -79,7 +79,7 @@ class GateTest : public testing::KeysTest {
     if (has(route,
             "^/metrics|^/api/v1/(stats|status|cache/stats|cluster/(status|partitions|rates))$"))
       return {"query", "admin", "full"};
-    if (has(route, "^/api/v1/(cluster|auth/refused|auth/sessions)")) return {"admin", "full"};
+    if (has(route, "^/api/v1/(cluster|auth/(refused|sessions|people))")) return {"admin", "full"};
     EXPECT_TRUE(route.vague ||
                 has(route, "/(auth/status|auth/explain|auth/session|language|shippers)$"))
         << "who may use " << route.pattern << "?";
@@ -173,10 +173,11 @@ TEST_F(GateTest, EveryRouteWantsAKeyThatFits) {
       if (may.contains(who)) {
         EXPECT_THAT(
             response.status,
-            ::testing::AnyOf(200, 201,
-                             has(*route, "/(events|jobs|running|queries)/|/auth/(session|sign-in)")
-                                 ? 404
-                                 : 409));
+            ::testing::AnyOf(
+                200, 201,
+                has(*route, "/(events|jobs|running|queries)/|/auth/(session|sign-in|people)")
+                    ? 404
+                    : 409));
         continue;
       }
       // Splunk and Datadog answer a bad key with 403.
@@ -195,7 +196,7 @@ TEST_F(GateTest, ObservingAnswersEveryoneButKeepsKeysAndAuditLogClosed) {
   lower_mode(auth::Mode::kObserve);
   for (const Route* route : server().router().routes())
     EXPECT_EQ(visit(*route, "").status == 401,
-              has(*route, "/auth/(keys|rotate-root|mode|refused|sessions)") ||
+              has(*route, "/auth/(keys|rotate-root|mode|refused|sessions|people)") ||
                   has(*route, "^/api/v1/(snapshots|segments|restore)/"))
         << route->pattern;
   EXPECT_EQ(query_with("", "FROM _audit").status, 403);
