@@ -16,31 +16,31 @@
 namespace lynxdb::metadata {
 
 // The fields in their stored order, for the writer and the reader alike.
-void layout(auto& io, base::MaybeConst<ViewPart> auto& part) {
+static void layout(auto& io, base::MaybeConst<ViewPart> auto& part) {
   io.key(part.object_key);
   io(part.size_bytes, part.crc32c, part.rows, part.decoded_bytes, part.events, part.overflow_events,
      part.first_bucket_ns, part.last_bucket_ns);
 }
-void layout(auto& io, base::MaybeConst<UncorrectedRange> auto& range) {
+static void layout(auto& io, base::MaybeConst<UncorrectedRange> auto& range) {
   io(range.delete_id, range.from_ns, range.to_ns);
 }
-void layout(auto& io, base::MaybeConst<ViewGap> auto& gap) {
+static void layout(auto& io, base::MaybeConst<ViewGap> auto& gap) {
   io(gap.index, gap.from_ns, gap.to_ns);
 }
-void layout(auto& io, base::MaybeConst<ViewVersion> auto& version) {
+static void layout(auto& io, base::MaybeConst<ViewVersion> auto& version) {
   io(version.number, version.queries, version.phase, version.started_ns, version.cursor_ns,
      version.checkpoint, version.parts, version.applied, version.correcting, version.uncorrected,
      version.history_queries, version.history);
 }
-void layout(auto& io, base::MaybeConst<View> auto& view) {
+static void layout(auto& io, base::MaybeConst<View> auto& view) {
   io(view.source_view, view.created_ns, view.retention_ns, view.keep_until_ns, view.groups_max,
      view.is_shared, view.may_drop_history, view.paused_ns, view.paused_end, view.error,
      view.current, view.masked, view.next);
 }
-void layout(auto& io, base::MaybeConst<SkippedEvents> auto& skipped) {
+static void layout(auto& io, base::MaybeConst<SkippedEvents> auto& skipped) {
   io(skipped.index, skipped.is_dropped, skipped.from_ns, skipped.to_ns, skipped.ends);
 }
-void layout(auto& io, base::MaybeConst<ViewRetirement> auto& retired) {
+static void layout(auto& io, base::MaybeConst<ViewRetirement> auto& retired) {
   io(retired.definition, retired.grace_ns, retired.until_ns);
 }
 

@@ -25,16 +25,16 @@ class IngesterThreads : public ::testing::Test {
     const auto thread = std::make_shared<std::promise<std::thread::id>>();
     std::future<std::thread::id> ran_on = thread->get_future();
     const auto task = [this, thread, takes] {
-      clock.advance(takes);
+      clock_.advance(takes);
       thread->set_value(std::this_thread::get_id());
     };
-    EXPECT_FALSE(ingester.submit("client", task, arrival));
+    EXPECT_FALSE(ingester_.submit("client", task, arrival));
     return ran_on.get() == std::this_thread::get_id();
   }
 
-  RoomySink sink;
-  base::ManualClock clock{testing::kNow};
-  Ingester ingester{sink, clock, {}, 1};
+  RoomySink sink_;
+  base::ManualClock clock_{testing::kNow};
+  Ingester ingester_{sink_, clock_, {}, 1};
 };
 
 TEST_F(IngesterThreads, OnlyASmallWholeRequestStaysOnItsThread) {
@@ -44,21 +44,21 @@ TEST_F(IngesterThreads, OnlyASmallWholeRequestStaysOnItsThread) {
 }
 
 TEST_F(IngesterThreads, ARequestThatMayWaitForRoomGoesToAWorker) {
-  sink.has_room = false;
+  sink_.has_room = false;
   EXPECT_FALSE(runs_here(kSmall));
 }
 
 TEST_F(IngesterThreads, ASlowRequestSendsTheNextOnesToTheWorkersForAWhile) {
   EXPECT_TRUE(runs_here(kSmall, std::chrono::milliseconds(50)));
-  clock.advance(std::chrono::seconds(4));
+  clock_.advance(std::chrono::seconds(4));
   EXPECT_FALSE(runs_here(kSmall));
-  clock.advance(std::chrono::seconds(1));
+  clock_.advance(std::chrono::seconds(1));
   EXPECT_TRUE(runs_here(kSmall));
 }
 
 TEST_F(IngesterThreads, NothingRunsAfterAStop) {
-  ingester.stop();
-  EXPECT_TRUE(ingester.submit("client", [] { ADD_FAILURE(); }, kSmall));
+  ingester_.stop();
+  EXPECT_TRUE(ingester_.submit("client", [] { ADD_FAILURE(); }, kSmall));
 }
 
 }  // namespace

@@ -11,12 +11,12 @@
 
 namespace lynxdb::shippers {
 
-void layout(auto& io, base::MaybeConst<Refusals> auto& refusals) {
+static void layout(auto& io, base::MaybeConst<Refusals> auto& refusals) {
   io(refusals.cause, refusals.message, refusals.remedy, refusals.is_retryable, refusals.count,
      refusals.events, refusals.last_seen_ns);
 }
 
-void layout(auto& io, base::MaybeConst<Summary> auto& summary) {
+static void layout(auto& io, base::MaybeConst<Summary> auto& summary) {
   auto& id = summary.identity;
   io(id.protocol, id.client, id.agent, id.key_id, id.key_name);
   io(summary.events, summary.events_last_minute, summary.refused_events, summary.refused_requests);

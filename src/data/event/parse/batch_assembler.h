@@ -190,7 +190,7 @@ class BatchAssembler {
     if (SlotState* state = touch(slot)) state->value = value;
   }
   // For any slot. Access logs and syslog write `-` for a missing value.
-  void set_text(Slot slot, std::string_view text) {
+  [[gnu::always_inline]] void set_text(Slot slot, std::string_view text) {
     if (!text.empty() && text != "-" && is_field(slot)) set(slot, ValueView::string(text));
   }
   // Elements are scalars without nulls; an empty list is absent.

@@ -41,7 +41,7 @@ Result<std::shared_ptr<const Pipeline>> Pipeline::compile(std::span<const Stage>
   Needs needs{.labels = output.labels,
               .line = output.reads_line,
               .accepts_cut_json = output.accepts_cut_json};
-  const auto pipeline = std::make_shared<Pipeline>();
+  auto pipeline = std::make_shared<Pipeline>();
   std::vector<StagePtr>& steps = pipeline->steps_;  // The last comes first.
   if (unwrap != nullptr) steps.push_back(TRY(stages::compile_stage(*unwrap, needs)));
 
