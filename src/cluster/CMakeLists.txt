@@ -34,14 +34,13 @@ lynxdb_module(cluster
           rpc/grpc/grpc_calls.cc rpc/grpc/grpc_listener.cc rpc/grpc/grpc_network.cc rpc/grpc/grpc_stream.cc
           replica/exchanges.cc
           rpc/grpc/server_credentials.cc rpc/node_certificate.cc
-          rpc/socket/frame_receivers.cc rpc/socket/frame_socket.cc rpc/socket/port_acceptor.cc rpc/socket/socket_setup.cc
   TESTS   etcd/etcd_metadata_test.cc liveness/failure_detector_test.cc liveness/liveness_test.cc liveness/port_probe_test.cc raft_disk/raft_disk_test.cc membership/forming_test.cc membership/raft_metadata_test.cc
           membership/voters_test.cc placement/placement_loop_test.cc placement/placement_test.cc placement/zones_test.cc replica/answer_queue_test.cc replica/replica_host_test.cc route/cluster_reader_test.cc route/forwarder_test.cc route/held_tails_test.cc route/local_appends_test.cc route/write_router_test.cc rpc/replica_codec_test.cc
           membership/forced_group_test.cc membership/healing_test.cc membership/member_files_test.cc membership/quorum_test.cc route/leader_service_test.cc
           replica/exchanges_test.cc consensus/raft_disk_queue_test.cc consensus/raft_group_test.cc consensus/slow_link_test.cc rpc/cluster_server_test.cc
-          rpc/automatic_port_test.cc rpc/socket/frame_socket_test.cc rpc/probe_calls_test.cc liveness/link_table_test.cc etcd/etcd_client_test.cc
+          rpc/automatic_port_test.cc rpc/probe_calls_test.cc liveness/link_table_test.cc etcd/etcd_client_test.cc
   DEPS    base curl io event metadata raft replication storage
-  LIBS    lynxdb_cluster_protocol OpenSSL::SSL OpenSSL::Crypto absl::strings)
+  LIBS    lynxdb_cluster_protocol OpenSSL::SSL OpenSSL::Crypto)
 
 if(LYNXDB_SANITIZE MATCHES thread)
   # What gRPC's own locks order is not seen in a library that is not instrumented.

@@ -2,16 +2,13 @@
 
 namespace lynxdb::cluster {
 
-std::string host_of(const std::string& address) {
-  const std::string host = address.substr(0, address.rfind(':'));
-  return host.starts_with('[') && host.ends_with(']') ? host.substr(1, host.size() - 2) : host;
-}
-
 Resolved resolve(const std::string& address) {
   Resolved resolved;
   const std::size_t colon = address.rfind(':');
   if (colon == std::string::npos) return resolved;
-  resolved.host = host_of(address);
+  resolved.host = address.substr(0, colon);
+  if (resolved.host.starts_with('[') && resolved.host.ends_with(']'))
+    resolved.host = resolved.host.substr(1, resolved.host.size() - 2);
   addrinfo hints{};
   hints.ai_socktype = SOCK_STREAM;
   addrinfo* first = nullptr;

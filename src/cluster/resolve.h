@@ -17,8 +17,6 @@ struct Resolved {
   std::unique_ptr<addrinfo, FreeAddresses> first;  // Null: no port, or no such name.
 };
 
-// Of host:port, without brackets.
-std::string host_of(const std::string& address);
 // For connections. May ask a name server.
 Resolved resolve(const std::string& address);
 

@@ -10,7 +10,6 @@ import time
 # are about the metadata. Each connection has only one of the two kinds.
 METHOD = re.compile(rb"/lynxdb\.cluster\.v1\.Cluster/([A-Za-z]+)")
 DATA_METHODS = {b"Replicate", b"Append", b"HoldTail", b"ReleaseTail", b"RunShare"}
-FRAME_PREAMBLE = b"LynxDB frames"  # Replication outside gRPC.
 
 
 class Proxy:
@@ -147,9 +146,7 @@ class MetadataProxy:
                     if is_metadata is None and ready is client:
                         said += data
                         method = METHOD.search(said)
-                        if said.startswith(FRAME_PREAMBLE):
-                            is_metadata = False
-                        elif method:
+                        if method:
                             is_metadata = method[1] not in DATA_METHODS
                             self.methods.add(method[1].decode())
                     if is_metadata:

@@ -206,14 +206,6 @@ TEST_F(AutomaticPortTest, APortThatIsTakenIsAnError) {
             "cannot listen on " + address_ + " for the cluster: Address already in use");
 }
 
-TEST_F(AutomaticPortTest, AKeyThatCannotBeLoadedIsAnError) {
-  const NodeKey mixed{server_.certificate, peer_.private_pem};
-  const auto port =
-      grpc_network().listen("127.0.0.1:0", handler(), tls_with(material(mixed, {&peer_})));
-  ASSERT_FALSE(port);
-  EXPECT_EQ(port.error().message, "OpenSSL refuses the certificate or key of the cluster port");
-}
-
 TEST_F(AutomaticPortTest, OnlyAMatchingKeyAndCertificateAreRead) {
   EXPECT_EQ(parse_node_key(peer_.private_pem + peer_.certificate.pem)->certificate.id,
             peer_.certificate.id);

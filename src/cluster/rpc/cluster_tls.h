@@ -71,11 +71,6 @@ class ClusterTls {
     const base::MutexLock lock(mutex_);
     return material_;
   }
-  // Of a caller whose handshake succeeded. With automatic TLS, a connection may be older than the
-  // revocation of its certificate, so every call and frame is checked.
-  bool still_trusts(const std::string& certificate_id) const {
-    return !is_automatic() || now()->trusted_ids.contains(certificate_id);
-  }
   // Looks at the files. True: they have changed, and count from now on. Errors: as
   // read_cluster_tls; what counted before does so until they are mended.
   Result<bool> read_again() EXCLUDES(mutex_);
@@ -88,10 +83,6 @@ class ClusterTls {
   TlsMaterialPtr material_ GUARDED_BY(mutex_);
 };
 using ClusterTlsPtr = std::shared_ptr<ClusterTls>;  // Null: connections are not encrypted.
-
-inline TlsMaterialPtr material_of(const ClusterTlsPtr& tls) {
-  return tls == nullptr ? nullptr : tls->now();
-}
 
 // Reads them, and looks whether other nodes would believe this one now. Errors (kInvalidArgument,
 // with the setting and the file): unreadable, not PEM, over or not yet valid, a key of another

@@ -66,7 +66,6 @@ void DataCalls::stop() {
 }
 
 void DataCalls::update(const metadata::State& state) {
-  if (state.feature_level >= base::FeatureLevel::kLevel11) *has_level_11_ = true;
   const base::MutexLock lock(mutex_);
   for (const auto& [id, node] : state.nodes) {
     Way& way = ways_[id];
@@ -100,15 +99,14 @@ std::shared_ptr<PeerStream> DataCalls::stream_to(metadata::NodeId node) {
   const auto way = ways_.find(node);
   if (stopped_ || way == ways_.end()) return nullptr;
   if (way->second.stream == nullptr) {
-    way->second.stream = options_.network->open_stream(
-        {.traffic = Traffic::kReplicas,
-         .address = way->second.address,
-         .own_address = options_.own_address,
-         .tls = options_.tls,
-         .cluster_id = options_.cluster_id,
-         .queue_messages_max = options_.queue_messages_max,
-         .queue_bytes_max = options_.queue_bytes_max,
-         .may_use_socket = [has = has_level_11_] { return has->load(); }});
+    way->second.stream =
+        options_.network->open_stream({.traffic = Traffic::kReplicas,
+                                       .address = way->second.address,
+                                       .own_address = options_.own_address,
+                                       .tls = options_.tls,
+                                       .cluster_id = options_.cluster_id,
+                                       .queue_messages_max = options_.queue_messages_max,
+                                       .queue_bytes_max = options_.queue_bytes_max});
   }
   return way->second.stream;
 }

@@ -2,7 +2,6 @@
 // writes and reads that another node leads.
 #pragma once
 
-#include <atomic>
 #include <map>
 #include <memory>
 #include <string>
@@ -73,8 +72,6 @@ class DataCalls {
 
   const DataCallsOptions options_;
   std::unique_ptr<PeerCalls> calls_;
-  // Shared, because a stream may outlive this until the end of a WriteScope.
-  const std::shared_ptr<std::atomic<bool>> has_level_11_ = std::make_shared<std::atomic<bool>>();
   base::Mutex mutex_;
   std::map<metadata::NodeId, Way> ways_ GUARDED_BY(mutex_);
   bool stopped_ GUARDED_BY(mutex_) = false;

@@ -1,6 +1,5 @@
-// How nodes reach each other's cluster ports. The product uses gRPC (grpc/) and, for replication,
-// TCP (socket/). The simulator has a network of its own. Nothing else in the cluster opens a socket
-// to another node.
+// How nodes reach each other's cluster ports. The product uses gRPC (grpc/), and the simulator has
+// a network of its own. Nothing else in the cluster opens a socket to another node.
 //
 // There are two kinds of traffic. Calls carry the messages of cluster.proto and wait for a reply.
 // Streams carry opaque messages one way, in order, and as many in a frame as were queued before a
@@ -28,10 +27,6 @@ class MessageLite;  // NOLINT(bugprone-forward-declaration-namespace): GoogleTes
 namespace lynxdb::cluster {
 
 using RpcMessage = google::protobuf::MessageLite;
-
-// Larger than any message of ours: snapshots travel in chunks, batches are limited where they are
-// taken.
-inline constexpr int kRpcMessageBytesMax = 96 << 20;
 
 // The unary calls of cluster.proto, which says what their requests and replies are.
 enum class Method : std::uint8_t {
@@ -102,8 +97,6 @@ class PeerStream {
     std::string cluster_id;
     std::size_t queue_messages_max = 0;
     std::size_t queue_bytes_max = 0;
-    // Only for kReplicas: whether all nodes take frames outside gRPC (socket/frame_socket.h).
-    std::function<bool()> may_use_socket = [] { return false; };
   };
 
   virtual ~PeerStream() = default;

@@ -14,6 +14,10 @@
 
 namespace lynxdb::cluster {
 
+// Larger than any message of ours: snapshots travel in chunks, batches are limited where they are
+// taken.
+inline constexpr int kRpcMessageBytesMax = 96 << 20;
+
 inline constexpr int kConnectAttemptMs = 2000;
 // A node that is short of CPU must be able to finish its handshakes with all others at once, or
 // repeating them keeps it overloaded. An unreachable address still fails after the keepalive
@@ -72,6 +76,10 @@ inline std::shared_ptr<grpc::Channel> open_channel(const std::string& address, T
   return grpc::CreateCustomChannel(address, channel_credentials(tls), arguments);
 }
 
+inline TlsMaterialPtr material_of(const ClusterTlsPtr& tls) {
+  return tls == nullptr ? nullptr : tls->now();
+}
+
 inline bool must_redial(const TlsMaterialPtr& used, const TlsMaterialPtr& now) {
   return used != now && now->outdates(*used);
 }
@@ -95,7 +103,6 @@ class StreamDialer {
   }
 
   // After dial().
-  const TlsMaterialPtr& tls() const { return used_; }
   bool is_outdated() const { return must_redial(used_, material_of(options_.tls)); }
 
  private:

@@ -1,20 +1,21 @@
 #include "cluster/rpc/grpc/grpc_listener.h"
 
 #include <absl/synchronization/mutex.h>
+#include <sys/socket.h>
+#include <unistd.h>
 
+#include <cerrno>
 #include <chrono>
-#include <optional>
 #include <string>
 #include <string_view>
+#include <system_error>
 #include <utility>
 #include <vector>
 
 #include "cluster.grpc.pb.h"
+#include "cluster/resolve.h"
 #include "cluster/rpc/grpc/channel.h"
 #include "cluster/rpc/grpc/server_credentials.h"
-#include "cluster/rpc/socket/frame_receivers.h"
-#include "cluster/rpc/socket/port_acceptor.h"
-#include "cluster/rpc/socket/socket_setup.h"
 
 namespace lynxdb::cluster {
 namespace {
@@ -34,6 +35,8 @@ grpc::Status grpc_status_of(const Result<>& outcome) {
           outcome.error().message};
 }
 
+// With automatic TLS, a connection may be older than the revocation of its certificate. So every
+// call and frame is checked.
 class CallerCheck {
  public:
   CallerCheck(const ClusterTlsPtr& tls, const grpc::ServerContext& context)
@@ -45,7 +48,8 @@ class CallerCheck {
   }
 
   Result<> check() const {
-    if (tls_ == nullptr || tls_->still_trusts(certificate_id_)) return {};
+    if (tls_ == nullptr) return {};
+    if (tls_->now()->trusted_ids.contains(certificate_id_)) return {};
     return Error{ErrorCode::kUnavailable, "the caller has no certificate that this node trusts"};
   }
 
@@ -159,9 +163,8 @@ class GrpcService final : public v1::Cluster::Service {
 class GrpcListener final : public PortListener {
  public:
   GrpcListener(PortHandler& handler, const ClusterTlsPtr& tls)
-      : service_(handler, tls), credentials_(server_credentials(tls)), frames_(handler, tls) {}
+      : service_(handler, tls), credentials_(server_credentials(tls)) {}
   ~GrpcListener() override {
-    acceptor_.reset();
     if (server_ == nullptr) return;
     server_->Shutdown(gpr_time_from_millis(200, GPR_TIMESPAN));
     server_->Wait();
@@ -169,20 +172,17 @@ class GrpcListener final : public PortListener {
   GrpcListener(const GrpcListener&) = delete;
   GrpcListener& operator=(const GrpcListener&) = delete;
 
-  Result<> start(const std::string& address);
+  bool start(const std::string& address);
   int port() const override { return port_; }
 
  private:
   GrpcService service_;
   const std::shared_ptr<grpc::ServerCredentials> credentials_;
   std::unique_ptr<grpc::Server> server_;
-  FrameReceivers frames_;
-  std::optional<PortAcceptor> acceptor_;
   int port_ = 0;
 };
 
-Result<> GrpcListener::start(const std::string& address) {
-  port_ = TRY(acceptor_.emplace().bind(address));
+bool GrpcListener::start(const std::string& address) {
   grpc::ServerBuilder builder;
   grpc::ResourceQuota quota;
   quota.SetMaxThreads(kServerThreadsMax);
@@ -193,6 +193,8 @@ Result<> GrpcListener::start(const std::string& address) {
   builder.AddChannelArgument(GRPC_ARG_HTTP2_BDP_PROBE, 0);
   builder.AddChannelArgument(GRPC_ARG_HTTP2_STREAM_LOOKAHEAD_BYTES, kStreamWindowBytes);
   builder.AddChannelArgument(GRPC_ARG_HTTP2_MAX_FRAME_SIZE, kStreamWindowBytes);
+  // Two servers on one port would each get some of the calls.
+  builder.AddChannelArgument(GRPC_ARG_ALLOW_REUSEPORT, 0);
   builder.AddChannelArgument(GRPC_ARG_HTTP2_MIN_RECV_PING_INTERVAL_WITHOUT_DATA_MS, 1000);
   builder.AddChannelArgument(GRPC_ARG_HTTP2_MAX_PING_STRIKES, 0);
   // Longer than the clients' interval: their pings reset this timer, so only one side sends any.
@@ -201,19 +203,24 @@ Result<> GrpcListener::start(const std::string& address) {
   builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_PERMIT_WITHOUT_CALLS, 1);
   builder.AddChannelArgument(GRPC_ARG_SERVER_HANDSHAKE_TIMEOUT_MS, kTlsHandshakeMs);
   builder.RegisterService(&service_);
-  using Entrance = grpc::experimental::ExternalConnectionAcceptor;
-  const std::shared_ptr<Entrance> entrance = builder.experimental().AddExternalConnectionAcceptor(
-      grpc::ServerBuilder::experimental_type::ExternalConnectionType::FROM_FD, credentials_);
+  builder.AddListeningPort(address, credentials_, &port_);
   server_ = builder.BuildAndStart();
-  if (server_ == nullptr) return Error{ErrorCode::kIo, "gRPC did not start"};
-  acceptor_->start([this, entrance](int listener, int descriptor, char first_byte) {
-    if (first_byte == FrameSocket::kPreamble.front()) return frames_.serve(descriptor);
-    Entrance::NewConnectionParameters connection;
-    connection.listener_fd = listener;
-    connection.fd = descriptor;
-    entrance->HandleNewConnection(&connection);
-  });
-  return {};
+  return server_ != nullptr && port_ != 0;
+}
+
+// gRPC does not say why it cannot listen, so this tries the address without it.
+std::string why_not_bound(const std::string& address) {
+  const Resolved resolved = resolve(address);
+  const addrinfo* const at = resolved.first.get();
+  if (at == nullptr) return "the host name cannot be resolved";
+  const int socket = ::socket(at->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  if (socket < 0) return std::generic_category().message(errno);
+  const int reuse = 1;
+  ::setsockopt(socket, SOL_SOCKET, SO_REUSEADDR, &reuse, sizeof reuse);
+  const int cause = ::bind(socket, at->ai_addr, at->ai_addrlen) == 0 ? 0 : errno;
+  ::close(socket);
+  return cause == 0 ? "the port is free now, but gRPC did not start"
+                    : std::generic_category().message(cause);
 }
 
 }  // namespace
@@ -223,17 +230,11 @@ Result<std::unique_ptr<PortListener>> listen_with_grpc(const std::string& addres
                                                        const ClusterTlsPtr& tls) {
   // Debian's abseil notes the order of all of gRPC's locks, under one lock for the whole process.
   absl::SetMutexDeadlockDetectionMode(absl::OnDeadlockCycle::kIgnore);
-  // Without a port of its own, gRPC starts even if it cannot load its certificate.
-  if (tls != nullptr && SSL_CTX_check_private_key(tls_context_of(*tls->now()).get()) != 1) {
-    return Error{ErrorCode::kInvalidArgument,
-                 "OpenSSL refuses the certificate or key of the cluster port",
-                 "use an RSA key of at least 2048 bits or an EC key, and sign with SHA-256"};
-  }
   auto listener = std::make_unique<GrpcListener>(handler, tls);
-  const Result<> started = listener->start(address);
-  if (started) return std::unique_ptr<PortListener>(std::move(listener));
+  if (listener->start(address)) return std::unique_ptr<PortListener>(std::move(listener));
+  listener.reset();
   return Error{ErrorCode::kIo,
-               "cannot listen on " + address + " for the cluster: " + started.error().message,
+               "cannot listen on " + address + " for the cluster: " + why_not_bound(address),
                "set cluster.listen to a free port on an address of this machine"};
 }
 

@@ -1,4 +1,3 @@
-#include <csignal>
 #include <memory>
 #include <string>
 #include <utility>
@@ -13,9 +12,6 @@ namespace {
 
 class GrpcNetwork final : public Network {
  public:
-  // OpenSSL writes to its sockets without MSG_NOSIGNAL.
-  GrpcNetwork() { std::signal(SIGPIPE, SIG_IGN); }
-
   std::unique_ptr<PeerCalls> open_calls(Traffic traffic, ClusterTlsPtr tls) override {
     return open_grpc_calls(traffic, std::move(tls));
   }

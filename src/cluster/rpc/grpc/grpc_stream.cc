@@ -1,15 +1,10 @@
 #include "cluster/rpc/grpc/grpc_stream.h"
 
-#include <absl/strings/str_replace.h>
-
 #include <algorithm>
-#include <memory>
 #include <utility>
 
 #include "cluster.grpc.pb.h"
-#include "cluster/resolve.h"
 #include "cluster/rpc/grpc/channel.h"
-#include "cluster/rpc/socket/frame_socket.h"
 #include "platform/base/thread.h"
 
 namespace lynxdb::cluster {
@@ -26,8 +21,7 @@ constexpr std::size_t kInlineFrameBytes = std::size_t{512} << 10U;
 
 }  // namespace
 
-// Has at most one operation under way. With a socket, the frames go there, and the call only stays
-// open: gRPC has found the node, and its pings tell when that falls silent.
+// Has at most one operation under way.
 struct GrpcStream::Call {
   explicit Call(StreamDialer& stream_dialer) : dialer(stream_dialer) {}
 
@@ -35,51 +29,20 @@ struct GrpcStream::Call {
   grpc::CompletionQueue completions;
   grpc::ClientContext context;
   std::unique_ptr<grpc::ClientAsyncWriter<v1::Frame>> writer;
-  std::shared_ptr<grpc::Channel> channel;
-  base::SteadyTime socket_due{};  // When the call is given up to try a socket.
-  std::unique_ptr<FrameSocket> socket;
-  std::atomic<bool> is_cancelled{false};
-
-  // A proxy between the nodes may pass only gRPC. Then the frames stay in the call.
-  void try_socket(const Options& options, const v1::Frame& first) {
-    const std::string peer = context.peer();  // Such as ipv6:%5B::1%5D:9400.
-    if (!peer.starts_with("ipv")) return;
-    const std::string address =
-        absl::StrReplaceAll(peer.substr(peer.find(':') + 1), {{"%5B", "["}, {"%5D", "]"}});
-    const TlsMaterial* const tls = dialer.tls().get();
-    const bool is_automatic = tls != nullptr && tls->is_automatic;
-    socket = FrameSocket::dial(
-        address, is_automatic ? kNodeCertificateName : host_of(options.address), tls, first);
-  }
-
-  bool is_outdated(const Options& options) const {
-    return dialer.is_outdated() ||
-           (socket == nullptr && options.may_use_socket() && base::steady_now() >= socket_due);
-  }
 
   void begin_write(std::vector<std::string> messages) {
     v1::Frame frame;
     for (std::string& message : messages) frame.add_messages(std::move(message));
-    socket != nullptr ? socket->put(frame) : writer->Write(frame, this);
+    writer->Write(frame, this);
   }
 
   bool await() {
-    while (socket != nullptr) {
-      if (const State state = poll(); state != State::kPending) return state == State::kIdle;
-      socket->await_room(kStreamPause);
-    }
     void* tag = nullptr;
     bool ok = false;
     return completions.Next(&tag, &ok) && ok;
   }
 
   State poll() {
-    if (socket != nullptr) {
-      if (is_cancelled || channel->GetState(false) != GRPC_CHANNEL_READY) return State::kBroken;
-      const FrameSocket::Progress progress = socket->send_some();
-      if (progress == FrameSocket::Progress::kPending) return State::kPending;
-      return progress == FrameSocket::Progress::kSent ? State::kIdle : State::kBroken;
-    }
     void* tag = nullptr;
     bool ok = false;
     const auto status = completions.AsyncNext(&tag, &ok, gpr_inf_past(GPR_CLOCK_MONOTONIC));
@@ -87,14 +50,8 @@ struct GrpcStream::Call {
     return ok ? State::kIdle : State::kBroken;
   }
 
-  void cancel() {
-    is_cancelled = true;
-    context.TryCancel();
-  }
-
   void finish() {
-    socket.reset();
-    cancel();
+    context.TryCancel();
     grpc::Status status;
     writer->Finish(&status, this);
     await();
@@ -112,7 +69,7 @@ GrpcStream::~GrpcStream() {
   {
     const base::MutexLock lock(mutex_);
     stopping_ = true;
-    if (open_call_ != nullptr) open_call_->cancel();
+    if (open_call_ != nullptr) open_call_->context.TryCancel();
     changed_.notify_all();
   }
   thread_.join();
@@ -175,8 +132,8 @@ void GrpcStream::run() {
 
 void GrpcStream::write_until_broken(Call& call) {
   const bool is_raft = options_.traffic == Traffic::kRaft;
-  call.channel = call.dialer.dial();
-  const auto stub = v1::Cluster::NewStub(call.channel);
+  const auto channel = call.dialer.dial();
+  const auto stub = v1::Cluster::NewStub(channel);
   v1::FrameEnd end;
   call.writer = is_raft ? stub->AsyncRaft(&call.context, &end, &call.completions, &call)
                         : stub->AsyncReplicate(&call.context, &end, &call.completions, &call);
@@ -186,16 +143,11 @@ void GrpcStream::write_until_broken(Call& call) {
     frame.set_cluster_id(cluster_id_);
   }
   frame.set_address(options_.own_address);
-  bool is_open = call.await();
-  if (is_open) call.writer->Write(frame, &call);
-  is_open = is_open && call.await();
-  if (is_open && options_.may_use_socket()) {
-    call.try_socket(options_, frame);
-    // A node may only have stalled, whereas a proxy stays, so the pauses grow quickly.
-    socket_failures_ = call.socket != nullptr ? 0 : std::min(socket_failures_ + 1, 6U);
-    call.socket_due = base::steady_now() + std::chrono::seconds(1U << (3 * socket_failures_));
+  if (call.await()) {
+    call.writer->Write(frame, &call);
+    while (call.await() && write_next(call)) {
+    }
   }
-  while (is_open) is_open = write_next(call) && call.await();
   ++breaks_;
   call.finish();
 }
@@ -207,11 +159,11 @@ bool GrpcStream::write_next(Call& call) {
     const base::MutexLock lock(mutex_);
     state_ = State::kIdle;
     while (state_ == State::kBusy ||
-           (state_ == State::kIdle && queue_.empty() && !stopping_ && !call.is_outdated(options_)))
+           (state_ == State::kIdle && queue_.empty() && !stopping_ && !call.dialer.is_outdated()))
       changed_.wait_until(mutex_, base::steady_now() + kRedialCheck);
     const State state = std::exchange(state_, State::kBusy);
     if (state == State::kPending) return true;
-    if (state == State::kBroken || stopping_ || call.is_outdated(options_)) return false;
+    if (state == State::kBroken || stopping_ || call.dialer.is_outdated()) return false;
     messages = take_frame();
   }
   call.begin_write(std::move(messages));

@@ -43,7 +43,6 @@ class GrpcStream final : public PeerStream {
   void pause();
 
   Options options_;
-  unsigned socket_failures_ = 0;  // In a row. Of the stream's thread.
 
   base::Mutex mutex_;
   base::CondVar changed_;
