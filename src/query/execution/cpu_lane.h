@@ -25,10 +25,10 @@ class CpuLane {
   using Time = base::Clock::Monotonic;
   using Duration = std::chrono::nanoseconds;
 
-  static constexpr int kRestFactor = 16;
+  static constexpr int kRestFactor = 32;
   static constexpr std::chrono::milliseconds kRestMax{1000};
   // Rests grow from nothing at PendingWrites::kLate to their full length at this age of a write.
-  static constexpr std::chrono::milliseconds kOverdue{200};
+  static constexpr std::chrono::milliseconds kOverdue{100};
   // A waiting worker checks this often whether it must stop or a turn has expired.
   static constexpr std::chrono::milliseconds kPoll{10};
 

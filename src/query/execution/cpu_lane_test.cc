@@ -134,17 +134,17 @@ TEST_F(CpuLaneTest, AnExpiredTurnLeavesItsRestButNotItsSlotToTheNext) {
   EXPECT_FALSE(is_open());
   lane_.leave(next);
   EXPECT_FALSE(is_open());
-  clock_.advance(milliseconds(16));
+  clock_.advance(milliseconds(32));
   EXPECT_TRUE(is_open());
 }
 
 TEST_F(CpuLaneTest, RestsLongerTheLaterWritesAre) {
   const milliseconds ten(10);
   EXPECT_EQ(rest_after(ten, ten, milliseconds(20)), milliseconds(0));
-  EXPECT_EQ(rest_after(ten, ten, milliseconds(65)), milliseconds(40));
-  EXPECT_EQ(rest_after(ten, ten, milliseconds(110)), milliseconds(80));
-  EXPECT_EQ(rest_after(ten, ten, milliseconds(200)), milliseconds(160));
-  EXPECT_EQ(rest_after(ten, ten, milliseconds(60'000)), milliseconds(160));
+  EXPECT_EQ(rest_after(ten, ten, milliseconds(40)), milliseconds(80));
+  EXPECT_EQ(rest_after(ten, ten, milliseconds(60)), milliseconds(160));
+  EXPECT_EQ(rest_after(ten, ten, milliseconds(100)), milliseconds(320));
+  EXPECT_EQ(rest_after(ten, ten, milliseconds(60'000)), milliseconds(320));
 }
 
 TEST_F(CpuLaneTest, DoesNotRestWithCoresToSpare) {
@@ -153,7 +153,7 @@ TEST_F(CpuLaneTest, DoesNotRestWithCoresToSpare) {
 
 TEST_F(CpuLaneTest, KeepsServingQueriesUnderAnyLoad) {
   const milliseconds minute(60'000);
-  EXPECT_EQ(rest_after(milliseconds(2), minute, minute), milliseconds(32));
+  EXPECT_EQ(rest_after(milliseconds(2), minute, minute), milliseconds(64));
   EXPECT_EQ(rest_after(milliseconds(90), minute, minute), milliseconds(1000));
 }
 
