@@ -34,4 +34,4 @@ export interface Visitor {
   can_edit_lookups?: boolean;
 }
 
-export const loadVisitor = () => request<Visitor>("auth/status");
+export const loadVisitor = (signal: AbortSignal) => request<Visitor>("auth/status", { signal });

@@ -85,9 +85,12 @@ export function watchServer() {
     effect(() => {
       if (indexes.error.value?.status === 403) refusal.value = indexes.error.value;
     }),
-    effect(() => {
-      if (usesKeys.value) visitor.start(loadVisitor);
-    }),
+    // Rights can change, and a failed request must not leave every button on offer.
+    effect(() =>
+      usesKeys.value
+        ? poll(visitor, loadVisitor, () => (visitor.error.peek() ? 1000 : 60_000))
+        : undefined,
+    ),
     visitor.data.subscribe((known) => known?.person && !apiKey.peek() && notePerson(known.person)),
   ];
   return () => {
