@@ -61,8 +61,9 @@ export class Visitor {
     return visitor;
   }
 
-  /** Loads the page anew in this tab, which has forgotten what the last visit stored. */
+  /** Loads the page anew in this tab, which has forgotten what the last visit stored or faked. */
   async startOver(url: string, { viewport = VIEWPORT, colorScheme = "light" }: Screen = {}) {
+    await this.page.unrouteAll({ behavior: "ignoreErrors" });
     await this.page.evaluate(() => {
       localStorage.clear();
       sessionStorage.clear();
