@@ -36,12 +36,7 @@ async function cutOff(me: Visitor, wanted: RegExp) {
 
 suite("setbacks", start, (self) => {
   const open = (me: Visitor, address: string) => me.page.goto(`${self.server.url}/ui/${address}`);
-  const visit: typeof self.visit = (name, test, options) =>
-    self.visit(
-      name,
-      (me) => test(me).finally(() => me.page.unrouteAll({ behavior: "wait" })),
-      options,
-    );
+  const { visit } = self;
 
   async function tryAgain(me: Visitor, mend: () => void) {
     await me.button("Try again").waitFor();

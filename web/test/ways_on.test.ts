@@ -154,7 +154,7 @@ suite("ways on with keys", startNodeWithKeys, (self) => {
         await me.page.getByLabel("API key").fill(key);
         await me.press("Enter");
       };
-      // The first question about the key's rights gets no usable answer.
+      // The first request for the key's permissions fails, so the page has to retry.
       await me.page.route("**/auth/status", (route) => route.fulfill({ body: "{" }), { times: 1 });
       await signIn((await self.server.call("auth/keys", { name: "ana", scope: "query" })).token);
       await me.page.getByRole("region", { name: "Nodes" }).waitFor();

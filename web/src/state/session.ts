@@ -85,7 +85,7 @@ export function watchServer() {
     effect(() => {
       if (indexes.error.value?.status === 403) refusal.value = indexes.error.value;
     }),
-    // Rights can change, and a failed request must not leave every button on offer.
+    // Permissions can change, and all actions are shown until a request for them succeeds.
     effect(() =>
       usesKeys.value
         ? poll(visitor, loadVisitor, () => (visitor.error.peek() ? 1000 : 60_000))
