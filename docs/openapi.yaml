@@ -5196,7 +5196,7 @@ components:
         team: {type: string}
         author: {type: string}
         shared: {type: boolean}
-        paused: {type: boolean}
+        paused: {type: boolean, description: Its author's key was revoked or its author was signed out. The list of alerts also shows the rules that are paused for lost rights.}
         name: {type: string}
         revision: {type: integer}
         from_apply: {type: boolean}

@@ -16,6 +16,7 @@
 #include "services/catalog/kinds/index.h"
 #include "services/catalog/kinds/search.h"
 #include "services/catalog/role_changes.h"
+#include "services/catalog/rule_authors.h"
 #include "services/catalog/search_queries.h"
 #include "services/catalog/search_table.h"
 #include "services/catalog/sharing.h"
@@ -87,7 +88,7 @@ Result<metadata::RecordPtr> find_renamed(const metadata::State& state, const Edi
 }
 
 Result<> plan_put(const metadata::State& state, const Edit& request, const Definition& put,
-                  std::int64_t now_ns, Plan& plan) {
+                  const config::ServerConfig& config, std::int64_t now_ns, Plan& plan) {
   const metadata::RecordPtr before =
       find_definition(state, put.kind->name, put.name, put.kind->audience_for(request.audience));
   Result<Sealed> sealed = put.kind->seal == nullptr
@@ -101,7 +102,8 @@ Result<> plan_put(const metadata::State& state, const Edit& request, const Defin
       has_same_text && sealed->writes_secrets &&
       ((request.rights != nullptr && !request.rights->check(auth::Permission::kBackup)) ||
        before->attributes != sealed->secrets);
-  const bool resumes = before && auth::decode_ownership(before->ownership).is_paused;
+  const bool resumes =
+      before && is_paused_by_author(state.records, *before, config.auth.sign_in.groups);
   // An export holds colleagues' searches, which applying it must not sign or make prunable.
   const bool takes_over =
       before && request.from_apply && !before->from_apply && put.kind->name != kSearchKind.name;
@@ -172,12 +174,13 @@ void plan_prune(const metadata::State& state, const Edit& request, const Kind& k
       spared.size() == 1 ? "" : fmt::format(" and {} more", spared.size() - 1)));
 }
 
-Result<Plan> plan_changes(const metadata::State& state, const Edit& request, std::int64_t now_ns) {
+Result<Plan> plan_changes(const metadata::State& state, const Edit& request,
+                          const config::ServerConfig& config, std::int64_t now_ns) {
   Plan plan;
   std::set<std::pair<const Kind*, std::string_view>> kept;
   for (const Definition& put : request.puts) {
     if (request.handover == Edit::Handover::kNone)
-      TRY(plan_put(state, request, put, now_ns, plan));
+      TRY(plan_put(state, request, put, config, now_ns, plan));
     else
       plan.changes.push_back(TRY(plan_handover(state, request, put, now_ns)));
     kept.emplace(put.kind, put.name);
@@ -308,7 +311,7 @@ Result<Plan> edit(metadata::MetadataStore& store, const std::function<Result<>()
   for (int attempt = 1;; ++attempt) {
     TRY(catch_up());
     const metadata::StatePtr state = store.state();
-    Plan plan = TRY(plan_changes(*state, request, now_ns));
+    Plan plan = TRY(plan_changes(*state, request, config, now_ns));
     std::vector<RecordChange> records = TRY(prepare(*state, request, config, now_ns, plan));
     TRY(check_command(store, records));
     add_versions(store, *state, plan, records);

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "consensus/metadata/key_mode.h"
 #include "consensus/metadata/local_metadata.h"
 #include "platform/base/clock.h"
 #include "platform/config/server_config.h"
@@ -17,6 +18,7 @@
 #include "services/auth/access.h"
 #include "services/auth/audience.h"
 #include "services/auth/caller.h"
+#include "services/auth/person.h"
 #include "services/auth/reads.h"
 #include "services/auth/tenant.h"
 #include "services/catalog/edit.h"
@@ -249,6 +251,36 @@ TEST_F(OwnershipTest, RulesArePausedOrGoToAKeyThatMayChangeThem) {
   ASSERT_TRUE(pause_rules(*store_, "key:lead"));
   EXPECT_EQ(save(&junior, pay_, rules_)->changes.at(0).action, Change::Action::kUpdate);
   EXPECT_FALSE(owner_of_rules().is_paused);
+}
+
+TEST_F(OwnershipTest, ApplyingAgainResumesWhatAPersonCanNoLongerRun) {
+  using enum Change::Action;
+  ASSERT_TRUE(metadata::raise_key_mode(*store_, metadata::KeyMode::kEnforce));
+  config_.auth.sign_in.groups = {"oncall=admin"};
+  const std::vector<config::GroupRule> rules = {*config::parse_group_rule("oncall=admin")};
+  metadata::ApiKey session =
+      auth::rights_of("bo", std::vector<std::string>{"oncall"}, rules).value();
+  session.id = "ses_1";
+  const auth::Access bo(rights(session));
+  const auth::Access boss = holder({"boss"});
+  const std::string scheduled =
+      "savedsearch: hourly\nquery: FROM web | stats count | collect index=sums\nschedule: "
+      "'@hourly'";
+  const std::string plain = "savedsearch: plain\nquery: FROM web";
+  const auto action = [&](const auth::Access& editor, const std::string& text) {
+    return save(&editor, "", text).value().changes.at(0).action;
+  };
+  for (const std::string& text : {rules_, scheduled, plain}) {
+    ASSERT_EQ(action(bo, text), kCreate) << text;
+    EXPECT_EQ(action(boss, text), kUnchanged) << text;
+  }
+  config_.auth.sign_in.groups = {"oncall=query"};
+  EXPECT_EQ(action(boss, plain), kUnchanged);
+  for (const std::string& text : {rules_, scheduled}) {
+    EXPECT_EQ(action(boss, text), kUpdate) << text;
+    EXPECT_EQ(action(boss, text), kUnchanged) << text;
+  }
+  EXPECT_EQ(auth::decode_ownership(records().find("alerts", "g", "")->ownership).author, "boss");
 }
 
 TEST_F(OwnershipTest, AReceiverIsNotRedirectedWhileHiddenMessagesWaitForIt) {

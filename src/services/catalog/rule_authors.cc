@@ -7,9 +7,11 @@
 #include <functional>
 #include <utility>
 
+#include "consensus/metadata/key_mode.h"
 #include "services/auth/access.h"
 #include "services/auth/person.h"
 #include "services/catalog/kinds/alerts.h"
+#include "services/catalog/kinds/role.h"
 #include "services/catalog/search_schedule.h"
 
 namespace lynxdb::catalog {
@@ -62,6 +64,21 @@ std::vector<metadata::RecordPtr> unattended_of(
 std::vector<metadata::RecordPtr> rule_groups_by(const metadata::Records& records,
                                                 std::string_view author_id) {
   return unattended_of(records, author_id, [](const auth::Ownership&) { return true; });
+}
+
+bool is_paused_by_author(const metadata::Records& records, const metadata::Record& record,
+                         std::span<const std::string> group_entries) {
+  const auth::Ownership owner = auth::decode_ownership(record.ownership);
+  if (owner.is_paused || !owner.person) return owner.is_paused;
+  const bool follows_rights =
+      record.kind == kAlertsKind.name
+          ? metadata::key_mode(records) == metadata::KeyMode::kEnforce
+          : record.kind == metadata::kSavedSearchKind && !schedule_of(record.body).cron.empty();
+  if (!follows_rights) return false;
+  std::vector<config::GroupRule> rules;
+  for (const std::string& text : group_entries)
+    if (auto rule = config::parse_group_rule(text)) rules.push_back(*std::move(rule));
+  return !auth::present_author(owner, record.audience, rules, auth::read_roles(records, read_role));
 }
 
 Result<> pause_rules(metadata::MetadataStore& store, std::string_view author_id) {

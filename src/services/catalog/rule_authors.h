@@ -21,6 +21,11 @@ std::vector<metadata::RecordPtr> rule_groups_by(const metadata::Records& records
 bool has_outdated_author(const metadata::Records& records, const std::string& person,
                          std::span<const std::string> groups);
 
+// Whether these rules or this scheduled search do not run because of their author. A person's
+// lost rights are not in the record. `group_entries`: those of auth.groups.
+bool is_paused_by_author(const metadata::Records& records, const metadata::Record& record,
+                         std::span<const std::string> group_entries);
+
 // These block, and can be repeated after a failure. Errors: kUnavailable, kConflict.
 Result<> pause_rules(metadata::MetadataStore& store, std::string_view author_id);
 // Authority::follow_groups(), and takes the groups that they left from their rules and searches.
