@@ -70,7 +70,7 @@ class RunningServer final : public Server {
         node_(services.parts),
         listener_(std::move(listener)),
         gate_(services.authority, node_.log, config.http),
-        metric_names_(gate_, node_.sink),
+        metric_names_(gate_),
         socket_doors_(services.ingester, gate_, *services.shippers, node_.log),
         query_(services.queries, services.activities),
         tails_(node_.clock, config.tail.max_concurrent_sessions, config.tail.max_session_duration,

@@ -39,7 +39,6 @@ def check_a_new_store_keeps_names_out_of_public_metrics(db):
     await_true("usage", lambda: b"payroll-eu" in node.request("GET", "/metrics")[1])
     status, page = node.request("GET", "/metrics", None, {"Authorization": ""})
     assert status == 200 and b"lynxdb_events " in page and b"payroll" not in page
-    assert b"public_metric_names" not in node.request("GET", "/api/v1/status")[1]
 
 
 def check_an_abandoned_upload_is_not_stored(db):

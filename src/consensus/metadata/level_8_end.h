@@ -1,5 +1,5 @@
-// When a store that was in use at feature level 8 rose above it. Such a store keeps some defaults
-// of its release (server/auth/upgraded_store.h).
+// When a store that was in use at feature level 8 rose above it. The record is part of the
+// replicated state, so every release must write it.
 #pragma once
 
 #include <cstdint>

@@ -6,7 +6,6 @@
 
 #include "platform/base/machine_limits.h"
 #include "query/execution/spare_core.h"
-#include "server/metrics/metric_names.h"
 #include "server/routes/route_queue.h"
 #include "server/testing/keys_fixture.h"
 #include "services/auth/caller.h"
@@ -161,25 +160,10 @@ TEST_F(FairShareRoutesTest, ANewStoresMetricsNameNothingWithoutAKeyThatMayMonito
   for (const std::string& key : {std::string(), payroll})
     EXPECT_THAT(call(key, "GET", "/metrics").body,
                 AllOf(HasSubstr("lynxdb_ingest_events_total"), Not(HasSubstr("payroll"))));
-  EXPECT_THAT(server_status(), Not(HasSubstr("public_metric_names")));
-  config_.auth.public_metric_names = "show";
-  reload();
-  EXPECT_THAT(call("", "GET", "/metrics").body, HasSubstr("payroll"));
-}
-
-TEST_F(FairShareRoutesTest, AnUpgradedStoreKeepsItsMetricsAndWarnsUntilTheOperatorDecides) {
-  struct UpgradedSink final : ingest::EventSink {
-    void append(ingest::IngestBatch /*batch*/, ingest::IngestDone /*done*/) override {}
-    ingest::UpgradeStatus upgrade_status() const override { return {.left_level_8_ns = 1}; }
-  };
-  const UpgradedSink sink{};
-  Gate gate(services_->authority, [](base::Severity, std::string_view) {}, {});
-  MetricNames names(gate, sink);
-  for (const std::string setting : {"auto", "show", "hide"}) {
+  for (const std::string setting : {"show", "hide", "auto"}) {
     config_.auth.public_metric_names = setting;
-    names.configure(config_.auth);
-    EXPECT_EQ(names.are_shown_to(Request()), setting != "hide");
-    EXPECT_EQ(names.warning().has_value(), setting == "auto");
+    reload();
+    EXPECT_EQ(call("", "GET", "/metrics").body.contains("payroll"), setting == "show") << setting;
   }
 }
 

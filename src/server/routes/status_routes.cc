@@ -15,7 +15,6 @@
 #include "server/connection_limit.h"
 #include "server/live/event_streams.h"
 #include "server/metrics/memory_report.h"
-#include "server/metrics/metric_names.h"
 #include "server/routes/index_routes.h"
 #include "server/routes/metrics_page.h"
 #include "server/routes/readiness.h"
@@ -182,11 +181,8 @@ void write_connections(event::JsonWriter& out, Api& api) {
 void write_auth(event::JsonWriter& out, Api& api) {
   Gate& gate = api.gate;
   out.name("auth").begin_object().member("mode", to_string(gate.authority().mode()));
-  std::vector<std::string> warnings = gate.warnings();
-  if (auto warning = api.metric_names->warning()) warnings.push_back(*std::move(warning));
-  if (!warnings.empty()) {
+  if (const std::vector<std::string> warnings = gate.warnings(); !warnings.empty())
     out.name("warnings").strings(warnings);
-  }
   out.end_object();
 }
 
