@@ -214,7 +214,7 @@ def check_copies_elsewhere(db):
     assert table.suffix == ".lxt" and b"987654321987" not in table.read_bytes()
     assert "warning" not in lynxdb(db, "verify", "--find", "absent", table).stderr
     Path(db.directory, "cut.lxt").write_bytes(table.read_bytes()[:20])
-    assert "cut.lxt was not decoded" in lynxdb(db, "verify", "--find", "absent", "cut.lxt").stderr
+    assert "cut.lxt was not decoded" in lynxdb(db, "verify", "--find", "absent", "cut.lxt", code=1).stderr
 
 
 def check_refusals(db):

@@ -30,29 +30,28 @@ int find_stored_text(const Session& session, const std::string& text) {
   if (session.arguments.positionals.empty() || text.empty())
     return wrong_arguments(session, kVerifyCommand,
                            "--find needs a text, and directories or s3://BUCKET/PREFIX to search");
+  std::vector<deletes::FileFinding> files;
+  const auto note = [&](const deletes::FileFinding& file) { files.push_back(file); };
+  for (const std::string& location : session.arguments.positionals) {
+    TRY(or_usage_error(session, find_text_at(session, location, text, note)));
+  }
   std::vector<std::string> rows;
-  std::uint64_t searched = 0;
-  std::uint64_t undecoded = 0;
-  const auto report = [&](const deletes::FileFinding& file) {
-    ++searched;
-    if (!file.undecoded.empty()) {
-      ++undecoded;
-      session.console.print("warning: " + file.name + " was not decoded: " + file.undecoded);
-    }
-    if (!file.has_text) return;
+  for (const deletes::FileFinding& file : files) {
+    if (!file.has_text) continue;
     event::JsonWriter out(rows.emplace_back());
     out.begin_object().member("file", file.name).member("format", file.format).end_object();
-  };
-  for (const std::string& location : session.arguments.positionals) {
-    TRY(or_usage_error(session, find_text_at(session, location, text, report)));
   }
-  session.console.note(fmt::format("found the text in {} of {} files", rows.size(), searched));
-  if (undecoded > 0)
-    session.console.print(
-        fmt::format("warning: {} of the {} files could only be searched as raw bytes, so they may "
-                    "still hold the text",
-                    undecoded, searched));
-  if (rows.empty()) return kExitOk;
+  const std::vector<deletes::FileFinding> doubtful = deletes::doubtful_files(files);
+  for (const deletes::FileFinding& file : doubtful)
+    session.console.print("warning: " + file.name + " was not decoded: " + file.undecoded);
+  session.console.note(fmt::format("found the text in {} of {} files", rows.size(), files.size()));
+  if (!doubtful.empty())
+    (void)command_error(
+        session,
+        fmt::format("{} of the {} files could not be decoded, so they may still hold the text",
+                    doubtful.size(), files.size()),
+        "for a cache block, also name the bucket that has its object");
+  if (rows.empty()) return doubtful.empty() ? kExitOk : kExitFailure;
   const int code = print_rows(session, rows);
   return code == kExitOk ? kExitFailure : code;
 }

@@ -1,6 +1,7 @@
 #include "services/deletes/text_finder.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "consensus/metadata/records.h"
@@ -105,8 +106,7 @@ Result<bool> lookup_table_has_text(std::string_view bytes, std::string_view text
 }
 
 // Only a block that holds a whole segment can be decoded.
-Result<bool> cache_block_has_text(std::string_view bytes, std::string_view text) {
-  const io::BlockFileContent block = io::block_file_content(bytes);
+Result<bool> cache_block_has_text(const io::BlockFileContent& block, std::string_view text) {
   Result<bool> found =
       segment_has_text(std::make_shared<segment::MemoryByteSource>(std::string(block.bytes)), text);
   if (found) return found;
@@ -136,7 +136,10 @@ Result<FileFinding> search_stored_bytes(const std::string& name, const BytesPtr&
         is_table ? lookup_table_has_text(whole.view, text) : batches_have_text(whole.view, text);
   } else if (head.view.starts_with(kCacheBlockMagic)) {
     finding.format = "cache";
-    decoded = cache_block_has_text(TRY(bytes->read(0, bytes->size())).view, text);
+    const segment::SharedBytes whole = TRY(bytes->read(0, bytes->size()));
+    const io::BlockFileContent block = io::block_file_content(whole.view);
+    finding.cached_key = block.key;
+    decoded = cache_block_has_text(block, text);
   } else {
     decoded = metadata_records_have_text(*bytes, text);
   }
@@ -201,6 +204,20 @@ Result<> find_text_in_objects(io::ObjectStore& objects, std::string_view text,
     }
     return {};
   });
+}
+
+std::vector<FileFinding> doubtful_files(const std::vector<FileFinding>& files) {
+  // The last part of a key is a unique id, and the same under any prefix or directory.
+  const auto id_of = [](std::string_view name) { return name.substr(name.rfind('/') + 1); };
+  std::set<std::string_view> decoded;
+  for (const FileFinding& file : files)
+    if (file.undecoded.empty()) decoded.insert(id_of(file.name));
+  std::vector<FileFinding> doubtful;
+  for (const FileFinding& file : files)
+    if (!file.undecoded.empty() &&
+        (file.cached_key.empty() || !decoded.contains(id_of(file.cached_key))))
+      doubtful.push_back(file);
+  return doubtful;
 }
 
 }  // namespace lynxdb::deletes

@@ -5,6 +5,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "platform/base/result.h"
 #include "platform/io/file.h"
@@ -16,7 +17,8 @@ struct FileFinding {
   std::string name;
   std::string_view format;  // "segment", "log", "parked", "lookup", "cache" or "bytes".
   bool has_text = false;
-  std::string undecoded{};  // Why only its raw bytes could be searched; usually empty.
+  std::string undecoded{};   // Why only its raw bytes could be searched; usually empty.
+  std::string cached_key{};  // Of a cache block: the object that it is a part of.
 };
 using OnFile = std::function<void(const FileFinding&)>;
 
@@ -26,5 +28,9 @@ Result<> find_text_in_path(io::FileSystem& files, const std::string& path, std::
                            const OnFile& report);
 Result<> find_text_in_objects(io::ObjectStore& objects, std::string_view text,
                               const OnFile& report);
+
+// The files that may hold the text unseen: the undecoded ones, except for cache blocks of an object
+// that was decoded whole.
+std::vector<FileFinding> doubtful_files(const std::vector<FileFinding>& files);
 
 }  // namespace lynxdb::deletes

@@ -8,6 +8,7 @@
 
 #include "data/event/batch_codec.h"
 #include "platform/base/bytes.h"
+#include "platform/io/block_file_format.h"
 #include "services/deletes/testing.h"
 
 namespace lynxdb::deletes {
@@ -65,6 +66,31 @@ TEST(TextFinder, DecodesEachFormatAndReportsDamage) {
     EXPECT_THAT(found,
                 ::testing::ElementsAre(expected, ::testing::Not(::testing::HasSubstr("found"))));
   }
+}
+
+TEST(TextFinder, APartOfAnObjectIsDoubtfulUnlessTheWholeWasDecoded) {
+  testing::ErasingNode node;
+  ASSERT_TRUE(node.store->append_and_wait(storage::testing::request(event_with_card())));
+  ASSERT_TRUE(node.store->flush_now());
+  const std::string key = node.metadata->state()->segments.begin()->second->object_key;
+  const std::string object = "data/objects/" + key;
+  const std::string segment = node.disk.contents(object);
+  node.disk.set_contents("block",
+                         io::encode_block_prefix({key, segment.size()}, 0, segment.substr(0, 40)) +
+                             segment.substr(0, 40));
+  const auto doubtful = [&](const std::vector<std::string>& paths) {
+    std::vector<FileFinding> files;
+    const OnFile note = [&](const FileFinding& file) { files.push_back(file); };
+    for (const std::string& path : paths)
+      EXPECT_TRUE(find_text_in_path(node.disk, path, "absent", note));
+    std::vector<std::string> names;
+    for (const FileFinding& file : doubtful_files(files)) names.push_back(file.name);
+    return names;
+  };
+  EXPECT_THAT(doubtful({"block"}), ::testing::ElementsAre("block"));
+  EXPECT_THAT(doubtful({"block", object}), ::testing::IsEmpty());
+  node.disk.set_contents(object, segment.substr(0, segment.size() - 1));
+  EXPECT_THAT(doubtful({"block", object}), ::testing::ElementsAre("block", object));
 }
 
 TEST(TextFinder, FindsTextAcrossTheBoundaryOfTwoReads) {
