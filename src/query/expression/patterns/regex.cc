@@ -1,12 +1,17 @@
 #include "query/expression/patterns/regex.h"
 
+#include <utf8proc.h>
+
 #include <algorithm>
 #include <boost/container/small_vector.hpp>
+#include <map>
 #include <mutex>
+#include <set>
 #include <utility>
 
 #include "platform/base/ascii.h"
 #include "platform/base/utf8.h"
+#include "platform/base/utf8_encoding.h"
 #include "query/execution/interrupted.h"
 #include "query/expression/functions/unicode_case.h"
 #include "query/expression/patterns/match_loop.h"
@@ -19,8 +24,11 @@ namespace {
 
 // Shorter texts are in most lines: looking for them first would only cost.
 constexpr std::size_t kLiteralBytesMin = 3;
-// With all letters, so many take 80 MB and a few seconds to compile.
+// With all letters, so many take 80 MB and a few seconds to compile. More use stand-ins.
 constexpr std::size_t kWordClassesMax = 2000;
+// The same cost in stand-ins, counted for each \w; and in parts of a pattern to try on all letters.
+constexpr std::size_t kStandInsMax = 1'000'000;
+constexpr std::size_t kLetterAtomsMax = 256;
 
 // What RE2's own message would not tell a user: constructs of other engines.
 std::string_view foreign_construct(std::string_view group) {
@@ -43,7 +51,7 @@ Error unsupported(std::string_view construct) {
 constexpr std::string_view kWordCharacters = "_\\pL\\pM\\pN";
 
 // A `[...]` class whose \w knows all letters. RE2 cannot say \W inside of one: that stays.
-std::string with_all_letters(std::string_view members) {
+std::string with_all_letters(std::string_view members, std::string_view words) {
   std::string out;
   for (std::size_t i = 0; i < members.size(); ++i) {
     if (members[i] != '\\' || i + 1 == members.size()) {
@@ -51,16 +59,14 @@ std::string with_all_letters(std::string_view members) {
       continue;
     }
     const std::string_view escape = members.substr(i++, 2);
-    out += escape == "\\w" ? kWordCharacters : escape;
+    out += escape == "\\w" ? words : escape;
   }
   return out;
 }
 
-enum class Words : std::uint8_t { kAscii, kAllLetters };
-
-// The pattern for RE2: `(?<n>` as `(?P<n>`, and \w and \W as `words` has them. Other escapes and
-// \Q...\E are left alone.
-Result<std::string> to_re2_syntax(std::string_view pattern, Words words) {
+// The pattern for RE2: `(?<n>` as `(?P<n>`, and \w and \W as classes with the members `words`, if
+// there are any. Other escapes and \Q...\E are left alone.
+Result<std::string> to_re2_syntax(std::string_view pattern, std::string_view words = {}) {
   std::string out;
   out.reserve(pattern.size() + 8);
   std::size_t i = 0;
@@ -74,17 +80,17 @@ Result<std::string> to_re2_syntax(std::string_view pattern, Words words) {
       if (rest.substr(1, 1).find_first_of("123456789kg") == 0) return unsupported("back-reference");
       taken = std::min<std::size_t>(2, rest.size());
       const std::string_view escape = rest.substr(0, taken);
-      if (words == Words::kAllLetters && (escape == "\\w" || escape == "\\W")) {
+      if (!words.empty() && (escape == "\\w" || escape == "\\W")) {
         out += escape == "\\w" ? "[" : "[^";
-        out += kWordCharacters;
+        out += words;
         out += ']';
         i += taken;
         continue;
       }
     } else if (rest[0] == '[') {
       taken = regex_atom_length(rest);
-      if (words == Words::kAllLetters) {
-        out += with_all_letters(rest.substr(0, taken));
+      if (!words.empty()) {
+        out += with_all_letters(rest.substr(0, taken), words);
         i += taken;
         continue;
       }
@@ -107,6 +113,82 @@ bool is_plain_text(std::string_view pattern) {
   return pattern.find_first_of("\\^$.|?*+()[]{}") == std::string_view::npos;
 }
 
+// Calls visit(code, its bytes) for each well-formed character beyond ASCII.
+template <typename Visit>
+void for_each_wide_character(std::string_view text, Visit visit) {
+  while (!text.empty()) {
+    utf8proc_int32_t code = 0;
+    const auto* bytes = reinterpret_cast<const utf8proc_uint8_t*>(text.data());
+    const utf8proc_ssize_t read = utf8proc_iterate(bytes, std::ssize(text), &code);
+    const std::size_t size = read > 0 ? static_cast<std::size_t>(read) : 1;
+    if (size > 1) visit(static_cast<std::uint32_t>(code), text.substr(0, size));
+    text.remove_prefix(size);
+  }
+}
+
+// The characters, escapes and classes of a pattern that may tell letters beyond ASCII apart.
+std::set<std::string> letter_atoms(std::string_view pattern) {
+  std::set<std::string> atoms;
+  for (std::size_t length = 0; !pattern.empty(); pattern.remove_prefix(length)) {
+    length = std::max(regex_atom_length(pattern), base::next_character(pattern, 0));
+    if (length == 2 && pattern[0] == '\\' && std::string_view("pPx").contains(pattern[1]))
+      length = pattern[1] == 'x' ? 4 : 3;
+    const std::string_view atom = pattern.substr(0, length);
+    if (atom.starts_with("\\Q"))
+      for_each_wide_character(atom, [&](auto, std::string_view each) { atoms.emplace(each); });
+    else if (!is_ascii(atom) ||
+             (atom.contains('\\') && atom.find_first_of("pPx234567") != atom.npos))
+      atoms.emplace(atom);
+  }
+  return atoms;
+}
+
+// The characters of `text` that match `atom`.
+Result<std::string> matched_by(const std::string& atom, std::string_view text) {
+  const BoundedRegexPtr runs = TRY(BoundedRegex::compile(atom + '+'));
+  std::string matched;
+  for (std::string_view run; runs->find(text, {&run, 1}); matched += run)
+    text.remove_prefix(Regex::after(text, run));
+  TRY(current_cancellation().check());
+  return matched;
+}
+
+// Letters that a pattern cannot tell apart are replaced by one of them in the text, so that \w
+// needs only those few. A stand-in is as long as its letter, which keeps all positions.
+// Returns the stand-ins, and leaves that of each code in `kinds`: 0 for what is no letter.
+Result<std::string> choose_stand_ins(std::string_view pattern, std::size_t word_classes,
+                                     std::vector<std::uint32_t>& kinds) {
+  const Error too_large{ErrorCode::kInvalidArgument,
+                        "invalid regex: too many \\w or \\W beside so many non-ASCII letters",
+                        "use \\w+, or [0-9A-Za-z_] for ASCII only"};
+  std::set<std::string> atoms = letter_atoms(pattern);
+  if (atoms.size() > kLetterAtomsMax) return too_large;
+  atoms.insert({"k", "s"});  // Ignoring case, they match the Kelvin sign and the long s.
+  kinds.resize(0x110000);
+  std::string all;
+  for (std::uint32_t code = 0x80; code < kinds.size(); ++code) base::append_utf8(code, all);
+  all = TRY(matched_by("[" + std::string(kWordCharacters) + "]", all));
+  for_each_wide_character(
+      all, [&](auto code, auto bytes) { kinds[code] = static_cast<std::uint32_t>(bytes.size()); });
+  std::uint32_t last_kind = 4;
+  for (const std::string& atom : atoms)
+    for (const char* flags : {"", "(?i)"}) {
+      const std::string matched = TRY(matched_by(flags + atom, all));
+      std::map<std::uint32_t, std::uint32_t> split;
+      for_each_wide_character(matched, [&](auto code, auto) {
+        kinds[code] = split.try_emplace(kinds[code], ++last_kind).first->second;
+      });
+    }
+  std::string letters;
+  std::map<std::uint32_t, std::uint32_t> firsts;
+  for_each_wide_character(all, [&](auto code, auto bytes) {
+    kinds[code] = firsts.try_emplace(kinds[code], code).first->second;
+    if (kinds[code] == code) letters += bytes;
+  });
+  if (firsts.size() * word_classes > kStandInsMax) return too_large;
+  return letters;
+}
+
 }  // namespace
 
 // All letters make a large engine, a millisecond's work for each \w: so it is made for the first
@@ -116,6 +198,12 @@ struct Regex::WordEngine {
   RegexOptions options;
   std::once_flag made;
   Result<BoundedRegexPtr> engine = BoundedRegexPtr();
+  std::vector<std::uint32_t> stand_ins;  // By code; empty if the engine has all letters.
+
+  const Result<BoundedRegexPtr>& get() {
+    std::call_once(made, [&] { engine = BoundedRegex::compile(pattern, options); });
+    return engine;
+  }
 };
 
 Regex::Regex(std::string_view pattern) : pattern_(pattern) {}
@@ -123,25 +211,22 @@ Regex::~Regex() = default;
 
 Result<RegexPtr> Regex::compile(std::string_view pattern, bool ascii_words) {
   TRY(current_cancellation().check());
-  const std::string translated = TRY(to_re2_syntax(pattern, Words::kAscii));
+  const std::string translated = TRY(to_re2_syntax(pattern));
 
   const std::shared_ptr<Regex> regex(new Regex(pattern));
   Result<BoundedRegexPtr> engine = BoundedRegex::compile(translated);
   if (!engine)
     return Error{ErrorCode::kInvalidArgument, "invalid regex: " + engine.error().message};
   regex->engine_ = *std::move(engine);
-  if (!ascii_words) {
-    std::string with_words = TRY(to_re2_syntax(pattern, Words::kAllLetters));
-    if (with_words != translated) {
-      const std::size_t classes = measure_pattern(translated).word_classes;
-      if (classes > kWordClassesMax)
-        return Error{ErrorCode::kInvalidArgument,
-                     "invalid regex: more than 2,000 \\w or \\W, counting repetitions",
-                     "use \\w+, or [0-9A-Za-z_] for ASCII only"};
-      regex->word_engine_ = std::make_unique<WordEngine>();
-      regex->word_engine_->pattern = std::move(with_words);
-      regex->word_engine_->options.unicode_word_classes = classes;
-    }
+  if (const std::size_t classes = ascii_words ? 0 : measure_pattern(translated).word_classes) {
+    WordEngine& words = *(regex->word_engine_ = std::make_unique<WordEngine>());
+    std::string members(kWordCharacters);
+    if (classes > kWordClassesMax)
+      members = TRY(choose_stand_ins(translated, classes, words.stand_ins)) + "\\w";
+    words.pattern = TRY(to_re2_syntax(pattern, members));
+    words.options.unicode_word_classes = std::min(classes, kWordClassesMax);
+    // Its size is hard to predict, and a mask could not report a failure later.
+    if (classes > kWordClassesMax && !words.get()) return words.engine.error();
   }
 
   regex->is_literal_ = is_plain_text(pattern);
@@ -161,12 +246,9 @@ const BoundedRegex& Regex::engine_for(std::string_view text, TextNotes& notes) c
   if (word_engine_ == nullptr) return *engine_;
   if (!notes.is_ascii) notes.is_ascii = is_ascii(text);
   if (*notes.is_ascii) return *engine_;
-  WordEngine& words = *word_engine_;
-  std::call_once(words.made,
-                 [&] { words.engine = BoundedRegex::compile(words.pattern, words.options); });
-  if (words.engine) return **words.engine;
+  if (word_engine_->get()) return **word_engine_->engine;
   // The limits leave room for every accepted pattern, unless another RE2 needs far more.
-  fail_query(words.engine.error());
+  fail_query(word_engine_->engine.error());
   return *engine_;
 }
 
@@ -179,7 +261,7 @@ bool Regex::matches(std::string_view text) const {
   if (literal_ && !literal_->contains(text)) return false;
   if (is_literal_) return true;
   TextNotes notes;
-  return engine_for(text, notes).find(text);
+  return search(text, {}, 0, notes);
 }
 
 bool Regex::find(std::string_view text, std::span<std::string_view> groups,
@@ -197,7 +279,25 @@ bool Regex::find(std::string_view text, std::span<std::string_view> groups, std:
   }
   if (literal_ && literal_->find(text, start) == base::SubstringFinder::npos) return false;
   const std::size_t wanted = std::min(groups.size(), group_count_ + 1);
-  return engine_for(text, notes).find(text, groups.first(wanted), start);
+  return search(text, groups.first(wanted), start, notes);
+}
+
+bool Regex::search(std::string_view text, std::span<std::string_view> groups, std::size_t start,
+                   TextNotes& notes) const {
+  const BoundedRegex& engine = engine_for(text, notes);
+  if (&engine == engine_.get() || word_engine_->stand_ins.empty())
+    return engine.find(text, groups, start);
+  std::string& copy = notes.with_stand_ins;
+  if (copy.empty())
+    for_each_wide_character(copy = text, [&](auto code, std::string_view bytes) {
+      auto at = copy.begin() + (bytes.data() - copy.data());
+      if (const std::uint32_t stand_in = word_engine_->stand_ins[code])
+        base::encode_utf8(stand_in, [&](char byte) { *at++ = byte; });
+    });
+  if (!engine.find(copy, groups, start)) return false;
+  for (std::string_view& group : groups)
+    if (group.data() != nullptr) group = {text.data() + (group.data() - copy.data()), group.size()};
+  return true;
 }
 
 std::size_t Regex::after(std::string_view text, std::string_view match) {

@@ -38,6 +38,7 @@ class Regex {
   // What is found out once about a text in which several matches are looked for.
   struct TextNotes {
     std::optional<bool> is_ascii;
+    std::string with_stand_ins = {};  // What a pattern with thousands of \w searches instead.
   };
 
   // `ascii_words`: \w is [0-9A-Za-z_], as in RE2 and LogQL.
@@ -60,7 +61,7 @@ class Regex {
   // groups[i] with group i, as far as `groups` has room (at most group_count() + 1 are filled). A
   // group that took no part has data() == nullptr. Views point into `text`.
   bool find(std::string_view text, std::span<std::string_view> groups, std::size_t start = 0) const;
-  // `notes` belong to `text`, and are empty at first.
+  // `notes` belong to `text` and this regex, and are empty at first.
   bool find(std::string_view text, std::span<std::string_view> groups, std::size_t start,
             TextNotes& notes) const;
 
@@ -73,6 +74,8 @@ class Regex {
 
   explicit Regex(std::string_view pattern);
   const BoundedRegex& engine_for(std::string_view text, TextNotes& notes) const;
+  bool search(std::string_view text, std::span<std::string_view> groups, std::size_t start,
+              TextNotes& notes) const;
 
   std::string pattern_;
   // Text that every match contains: looked for before the engine starts.

@@ -4,6 +4,7 @@
 
 #include "query/expression/patterns/regex_literal.h"
 
+#include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -104,12 +105,53 @@ TEST(Regex, WhatRe2CannotSayStaysAscii) {
   EXPECT_EQ(first("\\b\\w+\\b", "José"), "Jos");
 }
 
-TEST(Regex, LargePatternsKnowAllLettersOrAreRefused) {
+TEST(Regex, LargePatternsKnowAllLetters) {
   EXPECT_EQ(first("^\\w{900}|^J\\w+", "José"), "José");
   EXPECT_EQ(first("^\\w+|" + std::string(131'065, 'a'), "José"), "José");
-  EXPECT_TRUE(Regex::compile("\\w{1000}[\\w.]{1000}").has_value());
-  EXPECT_THAT(error_of("\\w{1000}[\\w.]{1000}\\W"), HasSubstr("more than 2,000"));
-  EXPECT_TRUE(Regex::compile("\\w{1000}[\\w.]{1000}\\W", true).has_value());
+  EXPECT_EQ(first("\\w{1,1000}@[\\w.]{1,1000}\\W", "«José@пример.中𠀀»"), "José@пример.中𠀀»");
+}
+
+// An alternative that never matches, with more \w than RE2 can hold with all letters.
+const std::string kManyWords = "|#\\w{1000}\\w{1000}\\w{1000}";
+
+TEST(Regex, ThousandsOfWordClassesMatchAsAFewDo) {
+  // With the Kelvin sign, the long s, and bytes that are not UTF-8.
+  const std::string text =
+      "José — ÉÀ ирина Ёж αβγ.हिन्दी ٣ 中文𠀀😀 \u212a\u017f ks \xc3é\xa9 \xed\xa0\x80 ª\xe4\xb8";
+  for (const std::string pattern : {"\\w+",           "\\W+",
+                                    "[\\w-.]+",       "[^\\w ]",
+                                    "[\\W]",          "(\\w)(x)?(\\w*)",
+                                    "é\\W|ж",         "(?i)é\\w",
+                                    "[а-я]+\\w",      "(?i)[^а-я\\W]",
+                                    "\\p{Greek}+",    "\\pN|\\PL",
+                                    "[\\p{Han}.]\\w", "\\xe9|\\x{4e2d}",
+                                    "[\\300-\\311]",  "\\Q\\中\\E|\\Q文\\E\\w",
+                                    "(?i)k\\w|s",     "\\w\\b.",
+                                    "^\\w|.$",        "\\w*"})
+    EXPECT_EQ(replaced("(?:" + pattern + ")" + kManyWords, text, "<$0|$1|$2|$3>"),
+              replaced(pattern, text, "<$0|$1|$2|$3>"))
+        << pattern;
+}
+
+TEST(Regex, ThousandsOfWordClassesGiveGroupsInTheCallersText) {
+  const std::string text = "— Ирина";
+  std::array<std::string_view, 3> groups;
+  ASSERT_TRUE(regex_of("(\\w+)(x)?" + kManyWords)->find(text, groups));
+  EXPECT_EQ(groups[1].data(), text.data() + text.find("И"));
+  EXPECT_EQ(groups[1], "Ирина");
+  EXPECT_EQ(groups[2].data(), nullptr);
+}
+
+TEST(Regex, RefusesThousandsOfWordClassesBesideHundredsOfLetters) {
+  const auto letters = [](int count) {
+    std::string pattern;
+    for (int i = 0; i < count; ++i) pattern += fmt::format("\\x{{{:x}}}", 0x4e00 + i);
+    return pattern;
+  };
+  EXPECT_EQ(error_of(letters(256) + kManyWords), "");
+  EXPECT_THAT(error_of(letters(257) + kManyWords), HasSubstr("too many \\w"));
+  EXPECT_THAT(error_of(letters(256) + kManyWords + kManyWords), HasSubstr("too many \\w"));
+  EXPECT_TRUE(Regex::compile(letters(257) + kManyWords, true).has_value());
 }
 
 TEST(Regex, WordsMayBeThoseOfAscii) {
