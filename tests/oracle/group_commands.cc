@@ -159,10 +159,15 @@ Rows run(const spl2::TopCommand& command, const Rows& rows, const Context& conte
 Rows run(const spl2::XyseriesCommand& command, const Rows& rows, const Context&) {
   std::vector<std::string> columns;
   std::vector<std::pair<std::string, Row>> lines;  // By key of x, in order of appearance.
+  const bool has_null =
+      std::ranges::any_of(rows, [&](const Row& row) { return row.read(command.y).is_null(); });
   for (const Row& row : rows) {
     const Value x = row.read(command.x);
     const Value y = row.read(command.y);
-    const std::string column = y.is_null() ? "NULL" : text_form(y);
+    std::string column = y.is_null() ? "NULL" : text_form(y);
+    std::string lookalike = "NULL";
+    while (lookalike.size() < column.size()) lookalike += " (value)";
+    if (has_null && !y.is_null() && column == lookalike) column += " (value)";
     if (std::find(columns.begin(), columns.end(), column) == columns.end())
       columns.push_back(column);
     auto line = std::find_if(lines.begin(), lines.end(),

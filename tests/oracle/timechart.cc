@@ -118,7 +118,8 @@ Rows wide(const spl2::TimechartCommand& command, const Buckets& buckets, const C
   const auto label = [&](const std::string& series) {
     std::string suffixes;
     for (; suffixes.size() < series.size(); suffixes += " (value)")
-      if ((shows_null && series == kNull + suffixes) || (shows_rest && series == kOther + suffixes))
+      if ((command.use_null && series == kNull + suffixes) ||
+          (shows_rest && series == kOther + suffixes))
         return series + " (value)";
     return series;
   };

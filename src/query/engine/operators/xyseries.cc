@@ -89,8 +89,8 @@ class Xyseries final : public Operator {
     if (keys.exploded) cells.values = event::take(cells.values, keys.rows);
     cells.columns.resize(cells.x->size());
     for (std::size_t i = 0; i < cells.columns.size(); ++i) {
-      const ValueView y = keys.columns[1]->view(i);
-      cells.columns[i] = columns_.intern(y.is_null() ? ValueView::string("NULL") : y);
+      cells.columns[i] = columns_.intern(keys.columns[1]->view(i));
+      has_null_column_ |= columns_.is_null(cells.columns[i]);
     }
     return cells;
   }
@@ -195,7 +195,9 @@ class Xyseries final : public Operator {
   }
 
   std::string column_name(std::uint32_t column) const {
-    const std::string y = columns_.text(column);
+    const bool is_null = columns_.is_null(column);
+    std::string y = is_null ? "NULL" : columns_.text(column);
+    if (has_null_column_ && !is_null && is_spelled_like(y, "NULL")) y += kSeriesValueSuffix;
     return y == command_.x ? fmt::format("{}: {}", command_.value, y) : y;
   }
 
@@ -208,6 +210,7 @@ class Xyseries final : public Operator {
   WordMap cells_;        // Row and column to index of values_.
   base::ChunkedArray<Value> values_;
   std::size_t value_bytes_ = 0;
+  bool has_null_column_ = false;
   std::unique_ptr<XyseriesOnDisk> on_disk_;  // Once memory did not suffice.
   std::int64_t next_ordinal_ = 0;
   std::size_t begin_ = 0;

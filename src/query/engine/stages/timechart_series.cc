@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "platform/base/shortcuts.h"
+#include "query/engine/operators/xyseries_on_disk.h"
 #include "query/expression/nodes/nodes.h"
 
 namespace lynxdb::query {
@@ -14,15 +15,6 @@ namespace {
 
 const std::string kSeries = "series";
 const std::string kTotal = "total";
-constexpr std::string_view kSeriesValueSuffix = " (value)";
-
-// Whether `series` is `name` with any number of suffixes. All of these get one more, so that no two
-// end up with the same name.
-bool is_spelled_like(std::string_view series, std::string_view name) {
-  while (series != name && series.ends_with(kSeriesValueSuffix))
-    series.remove_suffix(kSeriesValueSuffix.size());
-  return series == name;
-}
 
 // The exact sum of the cells of each series: it does not depend on their order.
 std::shared_ptr<const AggregationSpec> totals_spec(std::uint64_t limit) {
@@ -136,7 +128,8 @@ Result<bool> SeriesChoice::choose(const spl2::TimechartCommand& command, std::si
   }
   for (const Candidate& candidate : *kept) {
     std::string name = candidate.name;
-    if ((shows_nulls && is_spelled_like(name, null_name)) ||
+    // A lone NULL would be ambiguous. A lone OTHER is not: it has what no other column has.
+    if ((command.use_null && is_spelled_like(name, null_name)) ||
         (shows_rest && is_spelled_like(name, other_name)))
       name += kSeriesValueSuffix;
     columns_.emplace(candidate.name, add_column(name));

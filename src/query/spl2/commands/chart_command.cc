@@ -17,6 +17,24 @@
 namespace lynxdb::spl2 {
 namespace {
 
+// Whether `y` is `name` with any number of " (value)". As in timechart, all of these get one more
+// where that is the name of a special column, which keeps the names distinct.
+ExprPtr is_spelled_like(const Rewriter& out, const ExprPtr& y, const std::string& name) {
+  return out.call("match", {out.call("tostring", {y}),
+                            out.value("^" + regex_of_text(name) + R"(( \(value\))*$)")});
+}
+
+// Names the column of nulls as XyseriesCommand does, before `y` becomes part of a longer name.
+void name_null_column(Rewriter& out, const std::string& name) {
+  const ExprPtr y = out.field(name);
+  const ExprPtr is_null = out.call("isnull", {y});
+  out.add("eventstats", EventstatsCommand{{out.aggregate("sum", is_null, "_nulls")}, {}});
+  const ExprPtr has_nulls = out.binary(out.field("_nulls"), Op::kGt, out.value(0));
+  const ExprPtr clashes = out.all({has_nulls, is_spelled_like(out, y, "NULL")});
+  const ExprPtr own = out.binary(y, Op::kConcat, out.value(" (value)"));
+  out.eval(name, out.call("case", {is_null, out.value("NULL"), clashes, own, y}));
+}
+
 // How columns are named when there are several values for each y.
 class CellNames {
  public:
@@ -156,26 +174,18 @@ class Chart {
       out_.add("stats", StatsCommand{std::move(merge), out_.keys({"_place", y_, x_})});
   }
 
-  // As in timechart, a value with the name of the NULL or OTHER column gets a suffix. So does one
-  // that already has it, which keeps the names distinct.
   void name_columns() {
     const ExprPtr y = out_.field(y_);
     const auto is = [&](const char* field, int place) {
       return out_.binary(out_.field(field), Op::kEq, out_.value(place));
     };
-    const auto like = [&](const std::string& name) {
-      return out_.call("match", {out_.call("tostring", {y}),
-                                 out_.value("^" + regex_of_text(name) + R"(( \(value\))*$)")});
-    };
-    out_.eval(y_, out_.call("case", {is("_place", 2), out_.value(other_), is("_place", 1),
-                                     out_.value(null_), y}));
-    out_.eval("_like", out_.call("case", {like(other_), out_.value(2), like(null_), out_.value(1),
-                                          out_.value(0)}));
     out_.add("eventstats",
-             EventstatsCommand{{out_.aggregate("max", out_.field("_place"), "_taken")},
-                               out_.keys({"_like"})});
-    const ExprPtr suffixed = out_.binary(y, Op::kConcat, out_.value(" (value)"));
-    out_.eval(y_, out_.call("case", {is("_taken", 0), y, is("_place", 0), suffixed, y}));
+             EventstatsCommand{{out_.aggregate("max", out_.field("_place"), "_last_place")}, {}});
+    const ExprPtr like_null = out_.all({out_.value(use_null_), is_spelled_like(out_, y, null_)});
+    const ExprPtr like_other = out_.all({is("_last_place", 2), is_spelled_like(out_, y, other_)});
+    const ExprPtr own = out_.binary(y, Op::kConcat, out_.value(" (value)"));
+    out_.eval(y_, out_.call("case", {is("_place", 2), out_.value(other_), is("_place", 1),
+                                     out_.value(null_), like_null, own, like_other, own, y}));
   }
 
   void keep_largest(std::uint64_t limit, bool has_other) {
@@ -268,6 +278,7 @@ bool parse_xyseries_command(Context& context, std::string_view word,
     return context.fail_here("xyseries needs three fields", "xyseries x y value");
   Names values;
   for (std::size_t i = 2; i < fields.size(); ++i) values.push_back(fields[i].name);
+  if (values.size() > 1) name_null_column(out, fields[1].name);
   const std::string cells = cell_names.unpivot(out, values, fields[1].name);
   out.add("xyseries", XyseriesCommand{fields[0].name, fields[1].name, cells, fields[1].span});
   return true;
