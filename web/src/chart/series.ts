@@ -198,8 +198,28 @@ export function overRange(data: TimeData, { from, to }: Range, empty: 0 | null):
   };
 }
 
-/** The value behind one of `names`. One that is spelled like a `reserved` column has a suffix. */
-export function seriesValue(name: string, names: string[], reserved = ["NULL", "OTHER"]): string {
-  const stem = name.replace(/( \(value\))+$/, "");
-  return reserved.includes(stem) && names.includes(stem) ? name.replace(/ \(value\)$/, "") : name;
+/** The series for missing and remaining values. Null for one that the query turns off. */
+export interface SpecialNames {
+  nullName?: string | null;
+  otherName?: string | null;
+}
+
+const stemOf = (name: string) => name.replace(/( \(value\))+$/, "");
+
+/** The name of a value's series, as `timechart` gives it if there is no OTHER. */
+export function seriesName(value: string | null): string {
+  if (value === null) return "NULL";
+  return stemOf(value) === "NULL" ? `${value} (value)` : value;
+}
+
+/** The value behind one of `names`. One that is spelled like a special series has a suffix. */
+export function seriesValue(
+  name: string,
+  names: string[],
+  { nullName = "NULL", otherName = "OTHER" }: SpecialNames = {},
+): string | null {
+  if (name === nullName) return null;
+  const stem = stemOf(name);
+  const hasSuffix = stem === nullName || (stem === otherName && names.includes(stem));
+  return hasSuffix ? name.replace(/ \(value\)$/, "") : name;
 }

@@ -28,9 +28,9 @@ export interface Grouping {
   keys: Key[];
   /** The key whose values have become columns. */
   pivot?: Key;
-  /** The columns for missing and remaining values, where the query renames them. */
-  nullName?: string;
-  otherName?: string;
+  /** The columns for missing and remaining values, if renamed. Null if turned off. */
+  nullName?: string | null;
+  otherName?: string | null;
   measures: Measure[];
   /** No later command has computed anything. */
   isPlain: boolean;
@@ -118,13 +118,15 @@ function partsOf(query: string, { command, tokens }: Stage): Omit<Grouping, "eve
     const at = tokens.findIndex((token, i) => isWord(token, name) && isWord(tokens[i + 1], "="));
     return at < 0 ? "" : unquote(tokens[at + 2]?.text ?? "");
   };
-  const [nullName, otherName] = [option("nullstr"), option("otherstr")];
+  const special = (kind: string) =>
+    /^(f|false|0)$/i.test(option(`use${kind}`)) ? null : option(`${kind}str`);
+  const [nullName, otherName] = [special("null"), special("other")];
   return {
     keys: keys.slice(0, 1),
     pivot: keys[1],
     measures,
-    ...(nullName && { nullName }),
-    ...(otherName && { otherName }),
+    ...(nullName !== "" && { nullName }),
+    ...(otherName !== "" && { otherName }),
   };
 }
 

@@ -130,6 +130,34 @@ test("a value that is spelled like NULL or OTHER leads to its own events", () =>
     "e NOT h=*",
     "e h=* NOT h=a",
   ]);
+  assert.deepEqual(targets("", ["NULL (value)", "OTHER (value)", "a"]), [
+    'e h="NULL"',
+    'e h="OTHER (value)"',
+    "e h=a",
+  ]);
+  assert.deepEqual(targets("usenull=f useother=false", ["NULL", "NULL (value)", "OTHER"]), [
+    'e h="NULL"',
+    'e h="NULL (value)"',
+    "e h=OTHER",
+  ]);
+});
+
+test("rows with the key NULL and rows without a key are two series", () => {
+  const { shape, drill } = answer(
+    "e | bin _time span=5m | stats count by _time, h",
+    ["_time", "h", "count"],
+    [T0, null, 1],
+    [T0, "NULL", 2],
+    [T1, "NULL", 3],
+  );
+  assert.deepEqual(
+    shape.kind === "time" &&
+      shape.data.series.map(({ name, values }) => [values, drill?.point(BUCKET, name).q]),
+    [
+      [[1, 0], "e | search NOT h=*"],
+      [[2, 3], 'e | search h="NULL"'],
+    ],
+  );
 });
 
 test("a single bucket is as long as its span", () => {

@@ -64,7 +64,7 @@ function during(query: string, range: Range): Target {
 
 /** A column of `timechart … by` is a value, or `measure: value` if there are several measures. */
 function withColumn(query: string, grouping: Grouping, column: string, all: string[]) {
-  const { pivot, measures, nullName = "NULL", otherName = "OTHER" } = grouping;
+  const { pivot, measures, otherName = "OTHER" } = grouping;
   if (!pivot)
     return withMeasure(
       query,
@@ -79,18 +79,14 @@ function withColumn(query: string, grouping: Grouping, column: string, all: stri
   const names = all
     .filter((name) => name.startsWith(prefix))
     .map((name) => name.slice(prefix.length));
-  const valueIn = (name: string) => seriesValue(name, names, [nullName, otherName]);
-  const by = (name: string) => ({
-    field: pivot.field,
-    value: name === nullName ? null : valueIn(name),
-    among: names.map(valueIn),
-  });
+  const valueIn = (name: string) => seriesValue(name, names, grouping);
+  const by = (value: Value) => ({ field: pivot.field, value, among: names.map(valueIn) });
   const name = column.slice(prefix.length);
   const keyed = withKey(query, pivot);
-  if (name !== otherName) return withMeasure(filtered(keyed, by(name)), measure);
-  const named = new Set([nullName, ...names.filter((each) => each !== otherName)]);
+  if (name !== otherName) return withMeasure(filtered(keyed, by(valueIn(name))), measure);
+  const named = new Set([null, ...names.filter((each) => each !== otherName).map(valueIn)]);
   return withMeasure(
-    [...named].reduce((q, each) => filtered(q, { ...by(each), exclude: true }), keyed),
+    [...named].reduce<string>((q, each) => filtered(q, { ...by(each), exclude: true }), keyed),
     measure,
   );
 }
@@ -123,7 +119,7 @@ function groupDrill(grouping: Grouping, table: Table, shape: Shape): Drill {
     point(range, series) {
       const [key] = others;
       if (!key || series === undefined) return during(withValues(grouping.events, series), range);
-      const keyed = withValue(grouping.events, key, series === "NULL" ? null : series);
+      const keyed = withValue(grouping.events, key, seriesValue(series, []));
       return during(withValues(keyed, values[0]), range);
     },
   };

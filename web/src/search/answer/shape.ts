@@ -1,7 +1,7 @@
 // Which picture fits an answer.
 import { type Result, rowsOf } from "../../api/search";
 import { cell, numberOf, type Row, textOf, type Value } from "../../api/values";
-import { colourOf, type TimeData } from "../../chart/series";
+import { colourOf, seriesName, type TimeData } from "../../chart/series";
 import { spanMs } from "../../format/time";
 import { addsUp, comparisonOf, type Grouping, groupingOf } from "../../spl/grouping";
 import { isMisaligned, periodsOf, shiftMs, withEarlier } from "./earlier";
@@ -87,7 +87,7 @@ function pivoted(
   { columns: [time = "", key = "", measure = ""], rows }: Table,
   empty: 0 | null,
 ): SeriesTable {
-  const nameOf = (row: Row) => (cell(row, key) === null ? "NULL" : textOf(cell(row, key)));
+  const nameOf = (row: Row) => seriesName(cell(row, key) === null ? null : textOf(cell(row, key)));
   const peaks = new Map<string, number>();
   for (const row of rows)
     peaks.set(nameOf(row), Math.max(peaks.get(nameOf(row)) ?? 0, sizeOf(row, measure)));

@@ -12,7 +12,7 @@ import {
 import { Swatch, TimeChart } from "../../chart/time_chart";
 import { compact } from "../../format/number";
 import { spanMs } from "../../format/time";
-import { withTerm } from "../../spl/pipeline";
+import { needsExactTest, withTerm } from "../../spl/pipeline";
 import { go, part } from "../../state/place";
 import { ClippedName } from "../../ui/clipped_name";
 import { rankedFields } from "../fields/field_data";
@@ -52,21 +52,17 @@ function filterBy(name: string, data: TimeData, exclude = false) {
       return narrow(withTerm(text.peek(), exclude ? `NOT (${term})` : term));
   }
   const names = data.series.map((each) => each.name);
-  const valueIn = (each: string) => (each === "NULL" ? null : seriesValue(each, names));
+  const valueIn = (each: string) => seriesValue(each, names);
   if (name !== "OTHER")
-    return filter({
-      field,
-      value: valueIn(name),
-      exclude,
-      among: names.map((each) => seriesValue(each, names)),
-    });
-  const named = names.filter((each) => each !== "OTHER");
-  narrow(
-    named.reduce(
-      (q, each) => filtered(q, { field, value: valueIn(each), exclude: true }),
-      text.peek(),
-    ),
-  );
+    return filter({ field, value: valueIn(name), exclude, among: names.map(valueIn) });
+  const othersOf = (query: string) =>
+    names
+      .filter((each) => each !== "OTHER")
+      .reduce((q, each) => filtered(q, { field, value: valueIn(each), exclude: true }), query);
+  if (!exclude) return narrow(othersOf(text.peek()));
+  // Only search terms can be negated together.
+  if (!isLogql.peek() && !needsExactTest({ field, value: null }))
+    narrow(withTerm(text.peek(), `NOT (${othersOf("*")})`));
 }
 
 function Legend({ data }: { data: TimeData }) {
