@@ -6,7 +6,7 @@ import { Link, pageAt } from "../editing/link";
 import { Page } from "../editing/page";
 import { counted } from "../format/number";
 import { useLoad } from "../state/load";
-import { canEdit, NEEDS_EDIT } from "../state/session";
+import { canEdit, knowsRights, NEEDS_EDIT } from "../state/session";
 import { Failure } from "../ui/failure";
 import { NewDashboardDialog } from "./dialogs";
 import { dashboardDraft } from "./draft";
@@ -61,7 +61,7 @@ export function DashboardList() {
               New dashboard
             </Button>
           ) : (
-            <span class="faint">{NEEDS_EDIT}</span>
+            knowsRights.value && <span class="faint">{NEEDS_EDIT}</span>
           )}
         </div>
       </div>

@@ -8,7 +8,7 @@ import { Page } from "../editing/page";
 import { bytes, counted, rounded } from "../format/number";
 import { stamp } from "../format/time";
 import { useLoad } from "../state/load";
-import { canEditLookups } from "../state/session";
+import { canEditLookups, knowsRights } from "../state/session";
 import { utc } from "../state/settings";
 import { Failure } from "../ui/failure";
 import { addStyles } from "../ui/on_demand";
@@ -90,9 +90,11 @@ export function LookupsPage() {
               Upload CSV
             </Button>
           ) : (
-            <span class="faint">
-              Read-only: changes need the scope admin, or a role that can edit.
-            </span>
+            knowsRights.value && (
+              <span class="faint">
+                Read-only: changes need the scope admin, or a role that can edit.
+              </span>
+            )
           )}
         </div>
       </div>

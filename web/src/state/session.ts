@@ -52,11 +52,17 @@ export const usesKeys = computed(
   () => server.error.value?.status === 403 || (server.data.value?.auth.mode ?? "off") !== "off",
 );
 
-/** Of dashboards and saved searches. False only once the server has said so. */
-export const canEdit = computed(() => visitor.data.value?.can_edit !== false);
-export const canEditLookups = computed(() => visitor.data.value?.can_edit_lookups !== false);
-export const canEditAlerts = computed(() => visitor.data.value?.can_edit_alerts !== false);
-export const canChangeCluster = computed(() => visitor.data.value?.can_change_cluster !== false);
+const hasRights = () => apiKey.value !== "" || usesKeys.value;
+/** Until then, the page neither offers a restricted action nor says that it is forbidden. */
+export const knowsRights = computed(() => visitor.data.value !== undefined || !hasRights());
+const may = (right: keyof Visitor) =>
+  computed(() => knowsRights.value && visitor.data.value?.[right] !== false);
+
+/** Of dashboards and saved searches. */
+export const canEdit = may("can_edit");
+export const canEditLookups = may("can_edit_lookups");
+export const canEditAlerts = may("can_edit_alerts");
+export const canChangeCluster = may("can_change_cluster");
 export const NEEDS_EDIT = "Read-only: changes need a role that can edit.";
 
 /** The server was empty when the page came, and its first events may still be arriving. */
@@ -85,9 +91,9 @@ export function watchServer() {
     effect(() => {
       if (indexes.error.value?.status === 403) refusal.value = indexes.error.value;
     }),
-    // Permissions can change, and all actions are shown until a request for them succeeds.
+    // Permissions can change, and restricted actions are hidden until a request for them succeeds.
     effect(() =>
-      usesKeys.value
+      hasRights()
         ? poll(visitor, loadVisitor, () => (visitor.error.peek() ? 1000 : 60_000))
         : undefined,
     ),

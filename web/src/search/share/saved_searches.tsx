@@ -6,7 +6,7 @@ import { loadSavedSearches, noteOpened, type SavedSearch } from "../../api/saved
 import { harmlessScope, typedQuery } from "../../spl/index_scope";
 import { parseAddress } from "../../state/address";
 import { useLoad } from "../../state/load";
-import { canEdit, NEEDS_EDIT } from "../../state/session";
+import { canEdit, knowsRights, NEEDS_EDIT } from "../../state/session";
 import { Failure } from "../../ui/failure";
 import { IconButton } from "../../ui/icon";
 import { onDemand } from "../../ui/on_demand";
@@ -58,7 +58,7 @@ export function SavedSearches({ close }: { close: () => void }) {
   return (
     <div ref={panel} class="saved">
       {!canEdit.value ? (
-        <p class="faint">{NEEDS_EDIT}</p>
+        knowsRights.value && <p class="faint">{NEEDS_EDIT}</p>
       ) : (
         <form
           onSubmit={(event) => {

@@ -7,7 +7,7 @@ import type { SavedSearch } from "../../api/saved";
 import { Button, Fault, Field, useAction } from "../../editing/controls";
 import { counted } from "../../format/number";
 import { useLoad } from "../../state/load";
-import { canEdit, canEditAlerts } from "../../state/session";
+import { canEdit, canEditAlerts, knowsRights } from "../../state/session";
 import { Dialog } from "../../ui/dialog";
 import { describe, say } from "../../ui/toast";
 import { replaceSearch } from "./saved_changes";
@@ -107,7 +107,9 @@ export function ScheduleDialog({ search, onClose }: { search: SavedSearch; onClo
             <Button kind="primary">Save schedule</Button>
           </div>
         ) : (
-          <p class="faint">Read-only: schedules need a role that can edit and alert.</p>
+          knowsRights.value && (
+            <p class="faint">Read-only: schedules need a role that can edit and alert.</p>
+          )
         )}
       </form>
     </Dialog>
