@@ -130,7 +130,7 @@ struct BucketFollower {
         !reader.cursor().empty() && last.ParseFromString(reader.cursor()))
       TRY(ledger.record(last));
     for (bool is_first = true; !run.is_stopping(); is_first = false) {
-      // A scan may forget the object, and a restart must not bring it back.
+      // A scan may move the object to a shard, and a restart must not bring it back.
       if (!reader.cursor().empty()) TRY(reader.advance(""));
       const Result<ObjectLedger::Scan> scan = ledger.scan(bucket);
       if (!scan) {

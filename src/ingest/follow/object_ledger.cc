@@ -1,7 +1,6 @@
 #include "ingest/follow/object_ledger.h"
 
 #include <algorithm>
-#include <limits>
 #include <tuple>
 
 #include <fmt/format.h>
@@ -15,8 +14,11 @@
 namespace lynxdb::follow {
 namespace {
 
-constexpr std::int64_t kHourNs = 3'600'000'000'000;
-constexpr std::int64_t kDayNs = 24 * kHourNs;
+constexpr std::int64_t kDayNs = 86'400'000'000'000;
+constexpr auto kRemedy =
+    "start with a new --state-dir, and pass --since to skip what is already stored";
+
+std::uint64_t shard_of(std::uint64_t key_hash) { return key_hash >> 56U; }
 
 std::uint64_t stable_hash(std::string_view text) {
   return base::ByteReader(s3::as_text(s3::sha256(text))).fixed<std::uint64_t>();
@@ -39,19 +41,20 @@ std::pair<std::uint64_t, std::uint64_t> id_of(const progress::Object& object) {
 struct ObjectLedger::Listing {
   Scan scan;  // `due` is a heap with the newest object on top.
   DayCounts forgotten;
-  std::int64_t began_ns = 0;
-  std::int64_t newest_ns = 0;
-  std::int64_t oldest_new_ns = std::numeric_limits<std::int64_t>::max();
+  std::map<Id, s3::BucketObject> unknown;  // Due unless a shard has them.
+  std::vector<Id> loaded;                  // For the shards.
 };
 
 Result<ObjectLedger> ObjectLedger::open(Options options, io::FileSystem& files,
                                         const base::Clock& clock) {
   ObjectLedger ledger(std::move(options), files, clock);
-  const auto saved = TRY(progress::load(
-      files, ledger.options_.path, progress::read_old_ledger,
-      "start with a new --state-dir, and pass --since to skip what is already stored"));
+  const auto saved =
+      TRY(progress::load(files, ledger.options_.path, progress::read_old_ledger, kRemedy));
   if (!saved) return ledger;  // Saved by the first scan, so a failed start does not fix `since_ns`.
   ledger.horizon_ns_ = saved->horizon_ns();
+  // Only --since can have put a horizon in the future.
+  ledger.options_.since_ns =
+      ledger.horizon_ns_ > clock.wall_ns() ? ledger.horizon_ns_ : saved->since_ns();
   ledger.forgotten_.insert(saved->forgotten_by_day().begin(), saved->forgotten_by_day().end());
   for (const progress::Object& object : saved->objects())
     ledger.entries_[id_of(object)].progress = object;
@@ -61,6 +64,7 @@ Result<ObjectLedger> ObjectLedger::open(Options options, io::FileSystem& files,
 
 Result<> ObjectLedger::rewrite() {
   progress::Progress all;
+  all.set_since_ns(options_.since_ns);
   all.set_horizon_ns(horizon_ns_);
   all.mutable_forgotten_by_day()->insert(forgotten_.begin(), forgotten_.end());
   unfinished_ = 0;
@@ -116,10 +120,13 @@ Result<ObjectLedger::Scan> ObjectLedger::scan(s3::BucketReader& bucket) {
   std::string token;
   do {
     s3::BucketPage page = TRY(bucket.list(token));
-    if (listing.scan.pages++ == 0) listing.began_ns = page.listed_ns.value_or(clock_->wall_ns());
+    ++listing.scan.pages;
     for (s3::BucketObject& object : page.objects)
-      if (object.size_bytes > 0 && options_.wants(object.key)) observe(std::move(object), listing);
+      if (object.size_bytes > 0) observe(std::move(object), listing);
     token = std::move(page.next);
+    if (token.empty() || listing.unknown.size() > options_.remembered_max) TRY(look_up(listing));
+    if (listing.loaded.size() > 10 * options_.remembered_max)
+      TRY(move_to_shards(std::exchange(listing.loaded, {})));
   } while (!token.empty());
   TRY(settle(listing));
   std::ranges::sort_heap(listing.scan.due, is_older);
@@ -127,76 +134,95 @@ Result<ObjectLedger::Scan> ObjectLedger::scan(s3::BucketReader& bucket) {
 }
 
 void ObjectLedger::observe(s3::BucketObject object, Listing& listing) {
-  listing.newest_ns = std::max(listing.newest_ns, object.modified_ns);
-  if (const auto found = entries_.find(id_of(progress_of(object))); found != entries_.end()) {
+  const Id id = id_of(progress_of(object));
+  const bool is_wanted = options_.wants(object.key);
+  if (const auto found = entries_.find(id); found != entries_.end()) {
     Entry& entry = found->second;
-    entry.is_listed = true;
+    entry.is_listed = is_wanted;
     entry.progress.set_modified_ns(object.modified_ns);  // The same bytes may be uploaded again.
-    if (entry.progress.is_done() || clock_->monotonic() < entry.retry_at) return;
+    if (is_wanted && !entry.progress.is_done() && clock_->monotonic() >= entry.retry_at)
+      add_due(std::move(object), listing.scan);
   } else if (object.modified_ns < horizon_ns_) {
-    ++listing.forgotten[object.modified_ns / kDayNs];
-    return;
-  } else {
-    listing.oldest_new_ns = std::min(listing.oldest_new_ns, object.modified_ns);
+    listing.loaded.push_back(id);  // Even if it is excluded now.
+    if (is_wanted) ++listing.forgotten[object.modified_ns / kDayNs];
+  } else if (is_wanted && object.modified_ns >= options_.since_ns) {
+    listing.unknown.emplace(id, std::move(object));
   }
-  std::vector<s3::BucketObject>& due = listing.scan.due;
+}
+
+void ObjectLedger::add_due(s3::BucketObject object, Scan& scan) const {
+  std::vector<s3::BucketObject>& due = scan.due;
   due.push_back(std::move(object));
   std::ranges::push_heap(due, is_older);
   if (due.size() <= options_.due_max) return;
   std::ranges::pop_heap(due, is_older);
   due.pop_back();
-  listing.scan.has_more = true;
+  scan.has_more = true;
 }
 
-std::int64_t ObjectLedger::next_horizon(const Listing& listing) const {
-  // Either time alone could be far ahead by mistake.
-  const std::int64_t now_ns = std::min(listing.began_ns, listing.newest_ns);
-  const std::int64_t limit_ns = now_ns - options_.lateness_max.count();
-  std::int64_t next_ns = limit_ns / kHourNs * kHourNs;  // Each step rewrites the file.
-  if (entries_.size() > options_.remembered_max) {
-    std::vector<std::int64_t> times;
-    for (const auto& [id, entry] : entries_) times.push_back(entry.progress.modified_ns());
-    std::ranges::sort(times, std::greater());
-    next_ns = std::max(next_ns, std::min(times[options_.remembered_max * 3 / 4], now_ns));
+std::string ObjectLedger::shard_path(const Id& id) const {
+  return fmt::format("{}-{:02x}", options_.path, shard_of(id.first));
+}
+
+Result<progress::Progress> ObjectLedger::read_shard(const Id& id) const {
+  auto shard = TRY(progress::load(*files_, shard_path(id), progress::read_old_ledger, kRemedy));
+  return std::move(shard).value_or(progress::Progress());
+}
+
+Result<> ObjectLedger::look_up(Listing& listing) const {
+  auto& unknown = listing.unknown;
+  while (!unknown.empty()) {
+    const Id first = unknown.begin()->first;
+    const progress::Progress shard = TRY(read_shard(first));
+    for (const progress::Object& object : shard.objects()) unknown.erase(id_of(object));
+    while (!unknown.empty() && shard_of(unknown.begin()->first.first) == shard_of(first.first))
+      add_due(std::move(unknown.extract(unknown.begin()).mapped()), listing.scan);
   }
-  next_ns = std::min(next_ns, listing.oldest_new_ns);
-  if (next_ns > std::max(limit_ns, horizon_ns_))
-    options_.warn(
-        fmt::format("there are more than {} recent objects, so new ones may be only {} minutes "
-                    "late; split the prefix between several followers",
-                    options_.remembered_max, (now_ns - next_ns) / (kHourNs / 60)));
-  return std::max(next_ns, horizon_ns_);
+  return {};
+}
+
+Result<> ObjectLedger::move_to_shards(std::vector<Id> ids) {
+  std::ranges::sort(ids);
+  for (auto id = ids.begin(); id != ids.end();) {
+    const Id first = *id;
+    progress::Progress shard = TRY(read_shard(first));
+    for (; id != ids.end() && shard_of(id->first) == shard_of(first.first); ++id) {
+      progress::Object& object = *shard.add_objects();
+      object.set_key_hash(id->first);
+      object.set_version_hash(id->second);
+    }
+    TRY(progress::replace(*files_, shard_path(first), shard));
+  }
+  return {};
 }
 
 Result<> ObjectLedger::settle(Listing& listing) {
   for (const auto& [day, count] : listing.forgotten) {
     const std::uint64_t known = forgotten_.contains(day) ? forgotten_.at(day) : 0;
-    if (has_file_ && count > known)
+    if (count > known)
       options_.warn(
           fmt::format("objects that appeared too late to be loaded: {}, last modified on {} (UTC); "
                       "load them without --follow",
                       count - known, date_of(day)));
   }
-  const std::int64_t before_ns = std::exchange(horizon_ns_, next_horizon(listing));
-  LYNXDB_CHECK(horizon_ns_ >= before_ns);  // Or forgotten objects would be loaded again.
+  const bool is_full = entries_.size() > options_.remembered_max;
+  for (const auto& [id, entry] : entries_)
+    if (is_full && entry.progress.is_done()) listing.loaded.push_back(id);
+  TRY(move_to_shards(std::move(listing.loaded)));  // Before the ledger forgets them.
   std::size_t vanished = 0;
   const std::size_t dropped = std::erase_if(entries_, [&](const auto& item) {
     const Entry& entry = item.second;
-    if (!entry.progress.is_done()) {
-      if (!entry.is_listed) ++vanished;
-      return !entry.is_listed;
-    }
-    if (entry.progress.modified_ns() >= horizon_ns_) return false;
-    if (entry.is_listed) ++listing.forgotten[entry.progress.modified_ns() / kDayNs];
-    return true;
+    if (entry.progress.is_done()) return is_full;
+    if (!entry.is_listed) ++vanished;
+    return !entry.is_listed;
   });
   if (vanished > 0)
     options_.warn(fmt::format(
         "objects that were deleted, overwritten or excluded before they were fully loaded: {}",
         vanished));
-  if (has_file_ && dropped == 0 && horizon_ns_ == before_ns && listing.forgotten == forgotten_)
-    return {};
-  forgotten_ = std::move(listing.forgotten);
+  if (has_file_ && dropped == 0 && horizon_ns_ == 0) return {};
+  horizon_ns_ = 0;
+  forgotten_.clear();
   return rewrite();
 }
 

@@ -1,8 +1,7 @@
 // Decides which objects of a bucket are new (docs/formats/progress.md).
 //
-// Keys say nothing about the order of arrival, so every scan lists the whole prefix. Objects dated
-// before the horizon count as done, and later ones are remembered individually. The horizon trails
-// the newest object by `lateness_max`, and never passes one that has not been attempted.
+// Neither keys nor dates tell the order of arrival, so every scan lists the whole prefix, and every
+// loaded object is remembered: the latest in memory, and the others in 256 files, by their hash.
 #pragma once
 
 #include <chrono>
@@ -25,11 +24,10 @@ class ObjectLedger {
  public:
   struct Options {
     std::string path;
-    std::int64_t since_ns = 0;  // The horizon of a new ledger.
+    std::int64_t since_ns = 0;  // Of a new ledger, which never loads older objects.
     std::function<bool(const std::string& key)> wants;
     std::function<void(const std::string&)> warn;
-    std::chrono::nanoseconds lateness_max = std::chrono::hours(24);
-    std::size_t remembered_max = 500'000;  // Beyond it, the horizon advances early.
+    std::size_t remembered_max = 100'000;  // In memory, and also looked up on disk at once.
     std::size_t due_max = 50'000;
   };
   using Progress = progress::Object;
@@ -43,10 +41,10 @@ class ObjectLedger {
   static Result<ObjectLedger> open(Options options, io::FileSystem& files,
                                    const base::Clock& clock);
 
-  // Errors: those of the listing, which can be repeated, and kIo.
+  // Errors: those of the listing, which can be repeated, and those of open().
   Result<Scan> scan(s3::BucketReader& bucket);
   Progress progress_of(const s3::BucketObject& object) const;
-  // Whether another version of the object is remembered.
+  // Whether another version of the object is among those in memory.
   bool is_overwritten(const Progress& progress) const;
   // Durable, and never moves an object backwards. An unfinished object stays due whatever its age.
   Result<> record(const Progress& progress);
@@ -62,26 +60,29 @@ class ObjectLedger {
     std::uint8_t failures = 0;
     bool is_listed = false;
   };
+  using Id = std::pair<std::uint64_t, std::uint64_t>;
   using DayCounts = std::map<std::int64_t, std::uint64_t>;
   struct Listing;
 
   ObjectLedger(Options options, io::FileSystem& files, const base::Clock& clock)
-      : options_(std::move(options)),
-        files_(&files),
-        clock_(&clock),
-        horizon_ns_(options_.since_ns) {}
+      : options_(std::move(options)), files_(&files), clock_(&clock) {}
   Result<> rewrite();
   void observe(s3::BucketObject object, Listing& listing);
-  std::int64_t next_horizon(const Listing& listing) const;
+  void add_due(s3::BucketObject object, Scan& scan) const;
+  std::string shard_path(const Id& id) const;
+  Result<progress::Progress> read_shard(const Id& id) const;
+  Result<> look_up(Listing& listing) const;
+  Result<> move_to_shards(std::vector<Id> ids);
   Result<> settle(Listing& listing);
 
   Options options_;
   io::FileSystem* files_;
   const base::Clock* clock_;
   bool has_file_ = false;  // Not until the first scan of a new ledger.
-  std::int64_t horizon_ns_;
-  DayCounts forgotten_;  // Objects before the horizon. A count that grows reveals a late one.
-  std::map<std::pair<std::uint64_t, std::uint64_t>, Entry> entries_;
+  // Release 0.11 only counted the objects before its horizon. The first scan takes them as loaded.
+  std::int64_t horizon_ns_ = 0;
+  DayCounts forgotten_;
+  std::map<Id, Entry> entries_;
   std::size_t unfinished_ = 0;
 };
 

@@ -6,6 +6,7 @@
 
 #include <random>
 
+#include "ingest/progress/progress_file.h"
 #include "platform/io/fault_file.h"
 
 namespace lynxdb::follow {
@@ -66,30 +67,68 @@ class Ledger : public ::testing::Test, public s3::BucketReader {
 };
 
 TEST_F(Ledger, LoadsABacklogAndLateObjectsOnceWithBoundedState) {
+  options_.remembered_max = 8;
   std::mt19937_64 random(1);
   for (int round = 0; round < 60; ++round) {
     std::vector<std::string> added(round == 0 ? 40 : random() % 6);
     for (std::string& key : added) {
       key = std::to_string(random());
-      put(key, std::chrono::hours(random() % (round == 0 ? 1000 : 25)));
+      put(key, std::chrono::hours(random() % 10'000));
     }
     ASSERT_THAT(load(), ::testing::UnorderedElementsAreArray(added));
-    EXPECT_LE(open()->remembered(), 30U);
+    EXPECT_LE(open()->remembered(), 8U + 3U);
     objects_.erase(objects_.begin());
     clock_.advance(6h);
   }
   EXPECT_THAT(warnings_, IsEmpty());
 }
 
-TEST_F(Ledger, ReportsAnObjectThatIsTooLateOnce) {
-  options_.since_ns = clock_.wall_ns() - 1;
-  put("before", 48h);
+TEST_F(Ledger, SkipsOnlyWhatIsOlderThanTheFirstSince) {
+  options_.since_ns = clock_.wall_ns() - std::chrono::nanoseconds(100h).count();
+  put("before", 101h);
   put("new");
   EXPECT_THAT(load(), ElementsAre("new"));
+  options_.since_ns = 0;
+  put("late", 99h);
+  EXPECT_THAT(load(), ElementsAre("late"));
+  EXPECT_THAT(load(), IsEmpty());
+  EXPECT_THAT(warnings_, IsEmpty());
+}
+
+TEST_F(Ledger, KnowsAnObjectOnDiskThatReturnsOrIsUploadedAgain) {
+  options_.remembered_max = 0;
+  put("a", 48h);
+  EXPECT_THAT(load(), ElementsAre("a"));
+  objects_.clear();
+  EXPECT_THAT(load(), IsEmpty());
+  EXPECT_EQ(open()->remembered(), 0U);
+  put("a");
+  EXPECT_THAT(load(), IsEmpty());
+  put("a", 0s, "2");
+  EXPECT_THAT(load(), ElementsAre("a"));
+}
+
+TEST_F(Ledger, TakesWhatAnOldLedgerOnlyCountedAsLoadedThroughCrashes) {
+  options_.remembered_max = 1;
+  progress::Progress old;
+  old.set_horizon_ns(clock_.wall_ns() - std::chrono::nanoseconds(24h).count());
+  (*old.mutable_forgotten_by_day())[19'673] = 19;  // 2023-11-12
+  ASSERT_TRUE(progress::replace(disk_, "/objects", old));
+  for (int i = 0; i < 20; ++i) put(std::to_string(i), 48h);
+  put("excluded", 48h);
+  put("new");
+  options_.wants = [](const std::string& key) { return key != "excluded"; };
+  for (std::uint64_t changes = 0;; ++changes) {
+    ASSERT_LT(changes, 1000U);
+    disk_.crash();
+    disk_.stop_after(changes);
+    if (auto ledger = open(); ledger && ledger->scan(*this)) break;
+  }
+  EXPECT_THAT(warnings_.at(0), HasSubstr("loaded: 1, last modified on 2023-11-12"));
+  options_.wants = [](const std::string&) { return true; };
   put("late", 48h);
+  EXPECT_THAT(load(), ElementsAre("late", "new"));
   EXPECT_THAT(load(), IsEmpty());
-  EXPECT_THAT(load(), IsEmpty());
-  EXPECT_THAT(warnings_, ElementsAre(HasSubstr("loaded: 1, last modified on 2023-11-12")));
 }
 
 TEST_F(Ledger, LoadsAnOverwrittenObjectOnlyIfItsBytesChanged) {
@@ -103,7 +142,7 @@ TEST_F(Ledger, LoadsAnOverwrittenObjectOnlyIfItsBytesChanged) {
   EXPECT_THAT(load(), ElementsAre("a"));
 }
 
-TEST_F(Ledger, KeepsAnUnreadableObjectBehindTheHorizonUntilItVanishes) {
+TEST_F(Ledger, KeepsAnUnreadableObjectUntilItVanishes) {
   put("denied", 100h);
   put("new");
   ObjectLedger ledger = *open();
@@ -118,13 +157,30 @@ TEST_F(Ledger, KeepsAnUnreadableObjectBehindTheHorizonUntilItVanishes) {
   EXPECT_THAT(warnings_, ElementsAre(HasSubstr("fully loaded: 1")));
 }
 
-TEST_F(Ledger, ShortensTheLimitWhenItIsFull) {
+TEST_F(Ledger, ForgetsNothingIfItDiesWhileMovingObjectsToDisk) {
+  for (int i = 0; i < 12; ++i) put(std::to_string(i), std::chrono::hours(10 * i));
+  EXPECT_EQ(load().size(), 12U);
   options_.remembered_max = 8;
-  for (int i = 0; i < 50; ++i) put(std::to_string(i), std::chrono::minutes(i));
-  EXPECT_EQ(load().size(), 50U);
+  for (std::uint64_t changes = 0;; ++changes) {
+    ASSERT_LT(changes, 1000U);
+    disk_.crash();
+    disk_.stop_after(changes);
+    if (auto ledger = open(); ledger && ledger->scan(*this)) break;
+  }
   EXPECT_THAT(load(), IsEmpty());
-  EXPECT_LE(open()->remembered(), 8U);
-  EXPECT_THAT(warnings_.at(0), HasSubstr("more than 8 recent objects"));
+  EXPECT_EQ(open()->remembered(), 0U);
+  EXPECT_THAT(warnings_, IsEmpty());
+}
+
+TEST_F(Ledger, LoadsNothingWhileAShardIsDamaged) {
+  options_.remembered_max = 0;
+  put("a");
+  load();
+  load();
+  disk_.flip_bit("/objects-ca", 8 * 20);  // SHA-256 of "a" begins with ca978112ca1bbdca.
+  const auto scan = open()->scan(*this);
+  ASSERT_FALSE(scan);
+  EXPECT_EQ(scan.error().code, ErrorCode::kCorruption);
 }
 
 TEST_F(Ledger, AcceptsATornAppendButNoOtherDamage) {
