@@ -76,6 +76,7 @@ endif()
 add_subdirectory(sockets)
 
 lynxdb_compile_apart(http/websocket.cc)
+lynxdb_compile_apart(doors/grpc_acceptor.cc)  # <linux/tcp.h> conflicts with <netinet/tcp.h>.
 lynxdb_compile_apart(http/websocket_messages_test.cc loki/tail_messages_test.cc)
 lynxdb_compile_apart(loki/tail_route.cc loki/tail_messages.cc http/websocket_messages.cc)
 lynxdb_compile_apart(http/message.cc routes/cluster_admin_routes.cc routes/explain_route.cc

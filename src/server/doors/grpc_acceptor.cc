@@ -1,8 +1,8 @@
 #include "server/doors/grpc_acceptor.h"
 
 #include <fcntl.h>
+#include <linux/tcp.h>
 #include <netinet/in.h>
-#include <netinet/tcp.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -21,6 +21,10 @@ ino_t socket_inode(int descriptor) {
   return is_open && S_ISSOCK(status.st_mode) ? status.st_ino : 0;
 }
 
+constexpr auto is_closed = [](const auto& one) {
+  return socket_inode(one.first) != one.second.first;
+};
+
 }  // namespace
 
 Result<> GrpcAcceptor::bind(const config::Address& address) {
@@ -29,10 +33,12 @@ Result<> GrpcAcceptor::bind(const config::Address& address) {
   return {};
 }
 
-void GrpcAcceptor::start(Serve serve, Refused refused) {
+void GrpcAcceptor::start(Serve serve, Refused refused, Received received) {
+  received_ = std::move(received);
   refused_ = std::move(refused);
   serve_ = std::move(serve);
   for (const auto& listener : listeners_) listen(*listener);
+  measure();
   thread_ = std::thread([this] { loop_.run(); });
 }
 
@@ -49,6 +55,22 @@ void GrpcAcceptor::listen(sockets::Socket& listener) {
   });
 }
 
+void GrpcAcceptor::measure() {
+  std::uint64_t bytes = 0;
+  std::erase_if(connections_, is_closed);
+  for (auto& [descriptor, known] : connections_) {
+    tcp_info info{};
+    socklen_t size = sizeof info;
+    ::getsockopt(descriptor, IPPROTO_TCP, TCP_INFO, &info, &size);
+    if (info.tcpi_bytes_received > known.second)
+      bytes += info.tcpi_bytes_received - std::exchange(known.second, info.tcpi_bytes_received);
+  }
+  received_(bytes);
+  // The pause keeps these system calls to about 1% of a core.
+  loop_.after(std::chrono::microseconds(20'000 + (200 * connections_.size())),
+              [this] { measure(); });
+}
+
 // False asks for a pause: the system is out of descriptors, or the limit is reached, where each
 // recount takes a system call per connection.
 bool GrpcAcceptor::accept_waiting(int listener) {
@@ -63,8 +85,7 @@ bool GrpcAcceptor::accept_waiting(int listener) {
       return errno == EAGAIN && !has_recounted;
     }
     if (connections_.size() >= connections_max_ && !std::exchange(has_recounted, true))
-      std::erase_if(connections_,
-                    [](const auto& one) { return socket_inode(one.first) != one.second; });
+      std::erase_if(connections_, is_closed);
     if (connections_.size() >= connections_max_) {
       refused_(sockets::peer_of(peer).text);
       ::close(connection);
@@ -72,7 +93,7 @@ bool GrpcAcceptor::accept_waiting(int listener) {
     }
     const int on = 1;
     ::setsockopt(connection, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
-    connections_[connection] = socket_inode(connection);
+    connections_[connection] = {socket_inode(connection), 0};
     serve_(listener, connection);
   }
   return true;

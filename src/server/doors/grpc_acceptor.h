@@ -3,6 +3,7 @@
 
 #include <sys/types.h>
 
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <string>
@@ -22,6 +23,8 @@ class GrpcAcceptor {
   // Takes ownership of the connection's descriptor. Called on the acceptor's thread.
   using Serve = std::function<void(int listener, int connection)>;
   using Refused = std::function<void(const std::string& peer)>;
+  // Gets the bytes that all connections have received since its last call.
+  using Received = std::function<void(std::uint64_t bytes)>;
 
   explicit GrpcAcceptor(std::size_t connections_max) : connections_max_(connections_max) {}
   ~GrpcAcceptor() { stop(); }
@@ -30,21 +33,23 @@ class GrpcAcceptor {
 
   // Errors: kIo.
   Result<> bind(const config::Address& address);
-  void start(Serve serve, Refused refused);
+  void start(Serve serve, Refused refused, Received received);
   // Closes the port, but not the connections. Idempotent.
   void stop();
 
  private:
   void listen(sockets::Socket& listener);
   bool accept_waiting(int listener);
+  void measure();
 
   const std::size_t connections_max_;
   Serve serve_;
   Refused refused_;
+  Received received_;
   sockets::EventLoop loop_;
   std::vector<std::unique_ptr<sockets::Socket>> listeners_;
   // gRPC does not report closed connections. One is open while its descriptor has the same inode.
-  std::unordered_map<int, ino_t> connections_;
+  std::unordered_map<int, std::pair<ino_t, std::uint64_t>> connections_;  // With bytes received.
   std::thread thread_;
 };
 

@@ -45,7 +45,7 @@ std::size_t grpc_message_bytes_max(const config::ServerConfig& config) {
 // drop the batch. So calls are refused for now before the largest requests could use it up.
 struct ArrivalLimits {
   std::size_t calls_max = 0;
-  std::size_t quota_bytes = 0;
+  std::size_t bytes_max = 0;  // Only oversized requests can exceed it.
 };
 
 ArrivalLimits arrival_limits(const config::ServerConfig& config, const BodyBudget& bodies) {
@@ -53,13 +53,14 @@ ArrivalLimits arrival_limits(const config::ServerConfig& config, const BodyBudge
   constexpr std::size_t kBufferBytes = std::size_t{1} << 20U;
   const std::size_t call_bytes = grpc_message_bytes_max(config) + kBufferBytes;
   const std::size_t calls = std::max(kCallsLeast, bodies.pool.limit_bytes() / call_bytes);
-  return {.calls_max = calls, .quota_bytes = calls * call_bytes + bodies.reserve.limit_bytes()};
+  return {.calls_max = calls, .bytes_max = calls * call_bytes};
 }
 
 void set_grpc_limits(const config::ServerConfig& config, const BodyBudget& bodies,
                      grpc::ServerBuilder& builder) {
+  constexpr std::size_t kUnmeasuredBytes = std::size_t{200} << 20U;  // Between two measurements.
   builder.SetResourceQuota(
-      grpc::ResourceQuota().Resize(arrival_limits(config, bodies).quota_bytes));
+      grpc::ResourceQuota().Resize(arrival_limits(config, bodies).bytes_max + kUnmeasuredBytes));
   builder.SetMaxReceiveMessageSize(as_argument(grpc_message_bytes_max(config)));
   builder.AddChannelArgument(GRPC_ARG_ENABLE_PER_MESSAGE_DECOMPRESSION, 0);
   builder.AddChannelArgument(GRPC_ARG_MAX_CONCURRENT_STREAMS, kCallsOfConnectionMax);
@@ -84,7 +85,9 @@ class RunningGrpcServer final : public OtlpGrpcServer, private grpc::CallbackGen
                .trusted_proxies = config.http.trusted_proxies,
                .message_timeout = config.http.idle_timeout,
                .open_max = config.http.max_connections,
-               .arriving_max = arrival_limits(config, bodies).calls_max},
+               .arriving_max = arrival_limits(config, bodies).calls_max,
+               .arriving_bytes_max =
+                   static_cast<std::int64_t>(arrival_limits(config, bodies).bytes_max)},
         limit_(limit),
         acceptor_(limit.per_listener()) {}
   ~RunningGrpcServer() override { stop(std::chrono::nanoseconds(0)); }
@@ -108,7 +111,7 @@ class RunningGrpcServer final : public OtlpGrpcServer, private grpc::CallbackGen
       connection.fd = descriptor;
       entrance->HandleNewConnection(&connection);
     };
-    acceptor_.start(serve, [this](const std::string& peer) {
+    const auto refused = [this](const std::string& peer) {
       limit_.note_reached();
       Request head;
       head.client = peer;
@@ -116,7 +119,8 @@ class RunningGrpcServer final : public OtlpGrpcServer, private grpc::CallbackGen
       calls_.front.track_refusal(head, {.status = 429,
                                         .message = "too many connections are open",
                                         .suggestion = limit_.advice()});
-    });
+    };
+    acceptor_.start(serve, refused, [this](std::uint64_t bytes) { calls_.count_received(bytes); });
     return {};
   }
 

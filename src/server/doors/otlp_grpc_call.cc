@@ -96,10 +96,7 @@ class ExportCall final : public grpc::ServerGenericBidiReactor,
     if (plan.answer) return answer(request_, *plan.answer);
     if (plan.route == nullptr) return fail({grpc::StatusCode::UNAVAILABLE, "not now"});
     route_ = plan.route;
-    if (++calls_.arriving > calls_.arriving_max) {
-      --calls_.arriving;
-      return refuse_for_now();
-    }
+    if (!admit()) return refuse_for_now();
     StartRead(&message_);
     const std::chrono::nanoseconds timeout = calls_.message_timeout;
     timer_.Set(
@@ -110,8 +107,13 @@ class ExportCall final : public grpc::ServerGenericBidiReactor,
   }
 
   void OnReadDone(bool has_message) override {
-    is_read_ = true;
-    --calls_.arriving;
+    const bool is_refused = is_read_.exchange(true);
+    {
+      const base::MutexLock lock(calls_.mutex);
+      calls_.arriving.erase(this);
+      calls_.arriving_bytes -= static_cast<std::int64_t>(message_.Length());
+    }
+    if (is_refused) return;  // It will be sent again.
     if (!has_message) return fail({grpc::StatusCode::INVALID_ARGUMENT, "the call has no request"});
     BodyMemory memory(calls_.bodies);
     if (!memory.grow(message_.Length(), 0)) return refuse_for_now();
@@ -133,6 +135,16 @@ class ExportCall final : public grpc::ServerGenericBidiReactor,
   }
 
  private:
+  bool admit() {
+    const base::MutexLock lock(calls_.mutex);
+    if (calls_.arriving.size() >= calls_.arriving_max) return false;
+    calls_.arriving[this] = [self = shared_from_this()] {
+      if (!self->is_read_.exchange(true))
+        self->fail({grpc::StatusCode::UNAVAILABLE, "oversized requests are being read"});
+    };
+    return true;
+  }
+
   void turn_away(grpc::StatusCode code, int http_status, const std::string& message) {
     calls_.front.track_refusal(request_, {.status = http_status, .message = message});
     fail({code, message});
@@ -174,6 +186,17 @@ class ExportCall final : public grpc::ServerGenericBidiReactor,
 };
 
 }  // namespace
+
+void GrpcCalls::count_received(std::uint64_t bytes) {
+  decltype(arriving) refused;
+  {
+    const base::MutexLock lock(mutex);
+    arriving_bytes += static_cast<std::int64_t>(bytes);
+    if (arriving_bytes > arriving_bytes_max) refused.swap(arriving);
+    if (arriving.empty() || arriving_bytes < 0) arriving_bytes = 0;
+  }
+  for (const auto& [call, refuse] : refused) refuse();
+}
 
 grpc::ServerGenericBidiReactor* begin_grpc_call(grpc::GenericCallbackServerContext& context,
                                                 GrpcCalls& calls) {

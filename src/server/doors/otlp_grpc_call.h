@@ -10,6 +10,9 @@
 #include <atomic>
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
 #include <vector>
 
 #include "platform/base/ip_address.h"
@@ -26,8 +29,16 @@ struct GrpcCalls {
   std::chrono::nanoseconds message_timeout;  // Until the request is there as a whole.
   std::size_t open_max = 0;
   std::size_t arriving_max = 0;
+  std::int64_t arriving_bytes_max = 0;
   std::atomic<std::size_t> open{0};
-  std::atomic<std::size_t> arriving{0};  // Calls whose request is being read.
+  base::Mutex mutex{};
+  // The calls whose request is being read, each with a way to ask its client to try again.
+  std::map<const void*, std::function<void()>> arriving GUARDED_BY(mutex){};
+  std::int64_t arriving_bytes GUARDED_BY(mutex) = 0;  // Received, and in no whole request yet.
+
+  // gRPC checks the size of a request only once it has all of it. Before oversized ones can use up
+  // its quota, this ends the arriving calls with a status that clients retry.
+  void count_received(std::uint64_t bytes);
 };
 
 // Deletes itself when the call is over.

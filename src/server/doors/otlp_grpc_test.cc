@@ -26,6 +26,7 @@ class OtlpGrpcTest : public KeysTest {
     std::string token{};  // "" = the root key.
     grpc_compression_algorithm compression = GRPC_COMPRESS_NONE;
     std::string method = "/opentelemetry.proto.collector.logs.v1.LogsService/Export";
+    std::shared_ptr<grpc::Channel> via{};  // Null = a new one.
   };
 
   // The fixture's first server is replaced by one that has gRPC at the port that it leaves.
@@ -51,7 +52,7 @@ class OtlpGrpcTest : public KeysTest {
   }
 
   grpc::Status send(const Call& call) {
-    grpc::GenericStub stub(channel());
+    grpc::GenericStub stub(call.via ? call.via : channel());
     grpc::ClientContext context;
     context.AddMetadata("authorization", "Bearer " + (call.token.empty() ? root_ : call.token));
     context.set_compression_algorithm(call.compression);
@@ -166,6 +167,30 @@ TEST_F(OtlpGrpcTest, AsksForTheRequestAgainWhileTooManyAreArriving) {
   for (std::size_t ended = 1; ended < calls.size(); ++ended) queue.Next(&tag, &is_ok);
   while (code({}) == grpc::UNAVAILABLE) std::this_thread::yield();
   EXPECT_EQ(stored(), "{\"count\":2}\n");
+}
+
+TEST_F(OtlpGrpcTest, AsksForTheRequestAgainBeforeAnOversizedOneUsesUpTheMemory) {
+  config_.query.global_query_pool_bytes = 16U << 20U;  // Leaves 64 MB for bodies.
+  restart();
+  const auto via = channel();
+  grpc::GenericStub stub(via);
+  grpc::CompletionQueue queue;
+  void* tag = nullptr;
+  bool is_ok = false;
+  grpc::ClientContext context;
+  context.AddMetadata("authorization", "Bearer " + root_);
+  const auto slow = stub.PrepareCall(&context, Call().method, &queue);
+  slow->StartCall(&context);
+  queue.Next(&tag, &is_ok);
+  EXPECT_EQ(code({.via = via}), grpc::OK);
+  EXPECT_NE(code({.message = std::string(100U << 20U, 'x'), .via = via}), grpc::OK);
+  grpc::Status status;
+  slow->Finish(&status, &context);
+  queue.Next(&tag, &is_ok);
+  EXPECT_EQ(status.error_code(), grpc::UNAVAILABLE);
+  EXPECT_EQ(status.error_message(), "oversized requests are being read");
+  EXPECT_EQ(code({.message = logs("again")}), grpc::OK);
+  EXPECT_EQ(stored(), "{\"count\":4}\n");
 }
 
 TEST_F(OtlpGrpcTest, AnswersWhatIsUnderWayBeforeItStops) {
