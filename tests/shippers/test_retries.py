@@ -16,7 +16,7 @@ from upgrade.release import RELEASES
 
 NOW = (int(time.time()) - 600) * 10**9
 EVENTS, WIDE, LARGE = 12, 6000, 120_000
-# Datadog's batches have no ids.
+# Release 0.11.0 does not recognise Datadog's retries.
 RETRYING = [name for name in SHIPPERS if name != "datadog"]
 HELD = {"cluster.feature_level_max": 10}
 OPTIONS = {"settings": HELD, "listeners": ["fluent.listen"]}

@@ -14,15 +14,20 @@ namespace {
 namespace datadog = protocols::datadog;
 
 Result<> decode_datadog(const Request& request, std::string_view body, const ingest::IngestLimits&,
-                        ingest::Records& records, ingest::Origin&) {
+                        ingest::Records& records, ingest::Origin& origin) {
+  protocols::BatchTimes times;
   const datadog::Shared shared{
       .ddtags = request.query.get("ddtags"),
       .ddsource = request.query.get("ddsource"),
       .service = request.query.get("service"),
       .hostname = request.query.get("hostname"),
-      .time_ns = protocols::time_in(request.headers.get("dd-message-timestamp"))};
-  if (!has_media_type(request, "text/plain")) return datadog::read_logs(body, shared, records);
-  datadog::read_text_logs(body, shared, records);
+      .time_ns = protocols::time_in(request.headers.get("dd-message-timestamp")),
+      .times = &times};
+  if (has_media_type(request, "text/plain"))
+    datadog::read_text_logs(body, shared, records);
+  else
+    TRY(datadog::read_logs(body, shared, records));
+  if (times.identify_batch()) know_by_content(records, origin);
   return {};
 }
 

@@ -34,6 +34,17 @@ TEST_F(DatadogRoutes, StoreLogsWithWhatTheRequestSays) {
   EXPECT_EQ(store_.events(), 3U);
 }
 
+TEST_F(DatadogRoutes, StoreARetryOnceIfItsTimesAreDistinctive) {
+  const std::string two_times = R"([{"message":"a","timestamp":1768472000001},
+                                    {"message":"b","timestamp":1768472000002}])";
+  for (int attempt = 0; attempt < 2; ++attempt) {
+    EXPECT_EQ(status(two_times), 202);
+    EXPECT_EQ(status(R"({"message":"c","timestamp":1768472000001})"), 202);
+    EXPECT_EQ(ask_post("/api/v2/logs?hostname=other", two_times).status, 202);
+  }
+  EXPECT_THAT(store_.values("_raw"), ::testing::UnorderedElementsAre("a", "b", "a", "b", "c", "c"));
+}
+
 TEST_F(DatadogRoutes, MeetHalfEmptyPackedAndLargeBodies) {
   config_.ingest.max_body_bytes = 100'000;
   EXPECT_EQ(status("{}"), 202);

@@ -76,6 +76,7 @@ class LogReader {
                   .source = !record.source.empty(),
                   .time = record.time_ns.has_value()});
     record.fields = fields_;
+    if (shared_.times != nullptr) shared_.times->add(record.time_ns);
     records_.add(record);
   }
 

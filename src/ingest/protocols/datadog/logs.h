@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "ingest/core/records.h"
+#include "ingest/protocols/batch_times.h"
 #include "platform/base/result.h"
 
 namespace lynxdb::protocols::datadog {
@@ -18,6 +19,7 @@ struct Shared {
   std::string_view service{};
   std::string_view hostname{};
   std::optional<std::int64_t> time_ns{};
+  BatchTimes* times = nullptr;  // If set, gets the time of each log.
 };
 
 // An array of objects, or objects one behind the other; any bytes. Objects without members, with
