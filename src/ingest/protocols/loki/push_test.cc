@@ -119,6 +119,13 @@ TEST(LokiPush, ALabelWinsOverTheLineAndTheMetadata) {
                                         "job_extracted=7", "status=up"})));
 }
 
+TEST(LokiPush, ALabelThatTheTenantOverridesKeepsItsValue) {
+  EXPECT_THAT(events(R"({"streams":[{"stream":{"tenant":"own"},"values":[["1","a"]]},
+                                    {"stream":{"tenant":"acme"},"values":[["1","b"]]}]})"),
+              ElementsAre(IsSupersetOf({"tenant=acme", "label.tenant=own"}),
+                          ::testing::Not(Contains(StartsWith("label.")))));
+}
+
 TEST(LokiPush, ALineThatMarksCannotRestoreIsStoredAsItIs) {
   std::string irregular = "{\n\"a\":1,\"b\":[0";
   for (int i = 0; i < 3000; ++i) irregular += ",  0";

@@ -46,6 +46,7 @@ void StreamWriter::begin_stream(std::span<const Label> labels) {
   host_ = first_of(labels, {"host", "hostname", "host_name", "nodename", "node_name"});
   if (host_.empty())
     host_ = first_of(labels, {"k8s_node_name", "kubernetes_host", "pod_node_name"});
+  tenant_label_ = tenant_.empty() ? "" : room().fitting(first_of(labels, {"tenant"}));
   source_ = first_of(labels, {"source"});
   std::string_view source_field = source_.empty() ? "" : event::kSource;
   // Docker's driver says in `source` what its files call `stream`.
@@ -118,7 +119,8 @@ void StreamWriter::add(std::optional<std::int64_t> time_ns, std::string_view lin
   }
   fields_.clear();
   append_with_free_names(metadata, "metadata.", !host_.empty(), fields_);
-  const std::string renamed = fields_.empty() ? "" : clashing_metadata();
+  std::string renamed = fields_.empty() ? "" : clashing_metadata();
+  if (tenant_label_ != tenant_) input::append_text_member("label.tenant", tenant_label_, renamed);
   // Of two fields with one name the later one counts.
   input::append_members(labels_, fields_);
   input::append_text_member("tenant", tenant_, fields_);

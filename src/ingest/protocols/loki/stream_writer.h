@@ -48,6 +48,7 @@ class StreamWriter {
   std::set<std::string, std::less<>> label_names_;  // Of `labels_`, once an entry has metadata.
   std::string host_;
   std::string source_;
+  std::string tenant_label_;  // The value that the header overrides.
   std::string fields_;
   std::string marks_;  // Of the stream.
   std::string line_marks_;

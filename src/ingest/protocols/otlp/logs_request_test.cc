@@ -126,6 +126,15 @@ TEST(OtlpLogs, AnAttributeOfTheRecordWinsOverThatOfItsResource) {
       pb_bytes(1, pb_bytes(1, pair(1, "env", pb_bytes(1, "all"))) +
                       pb_bytes(2, pb_bytes(2, pair(6, "env", pb_bytes(1, "own")))));
   EXPECT_THAT(events(request, Encoding::kProtobuf), ElementsAre(Contains("env=own")));
+  EXPECT_THAT(events(request, Encoding::kProtobuf), ElementsAre(Contains("resource.env=all")));
+}
+
+TEST(OtlpLogs, AnAttributeOfTheResourceIsNotCopiedIfTheRecordRepeatsIt) {
+  const std::string request =
+      pb_bytes(1, pb_bytes(1, pair(1, "env", pb_bytes(1, "all"))) +
+                      pb_bytes(2, pb_bytes(2, pair(6, "env", pb_bytes(1, "all")))));
+  EXPECT_THAT(events(request, Encoding::kProtobuf),
+              ElementsAre(::testing::Not(Contains("resource.env=all"))));
 }
 
 TEST(OtlpLogs, TheSeverityIsTheLevelWhateverTheBodySays) {

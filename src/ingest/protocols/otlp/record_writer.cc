@@ -43,6 +43,7 @@ void RecordWriter::set_resource(std::string_view members) {
   service_.clear();
   host_.clear();
   kubernetes_.clear();
+  others_.clear();
   event::Arena arena;
   std::string node;
   std::string container;
@@ -53,6 +54,7 @@ void RecordWriter::set_resource(std::string_view members) {
     if (name == "k8s.node.name") node = json_text(value, arena);
     if (name == "k8s.container.name" || (name == "container.name" && container.empty()))
       container = json_text(value, arena);
+    if (!name.starts_with("k8s.")) others_[std::string(name)] = value;
     if (name.starts_with("k8s.") && name.size() <= kOverrideNameBytesMax &&
         kubernetes_.size() + value.size() < kOverridesBytesMax &&
         name.find('\\') == std::string_view::npos)
@@ -84,6 +86,12 @@ void RecordWriter::add(const LogRecord& record) {
 
 ingest::Record RecordWriter::convert(const LogRecord& record) {
   write_fields(record);
+  displaced_.clear();
+  input::for_each_member('{' + std::string(record.attributes) + '}', [&](auto name, auto value) {
+    const auto other = others_.find(name);
+    if (other != others_.end() && other->second != value && !room().is_used_up(displaced_))
+      append_member("resource." + other->first, other->second, displaced_);
+  });
   // Collectors parse a line into attributes, which must not move it to another pod or namespace.
   const bool may_displace =
       !kubernetes_.empty() && (record.attributes.find("k8s") != std::string_view::npos ||
@@ -93,7 +101,8 @@ ingest::Record RecordWriter::convert(const LogRecord& record) {
           .fields = fields_,
           .host = host_,
           .source = service_,
-          .overrides = may_displace ? kubernetes_ : std::string_view()};
+          .overrides = may_displace ? kubernetes_ : std::string_view(),
+          .copied_fields = displaced_};
 }
 
 // Of two fields with one name the later one counts.

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -55,6 +56,8 @@ class RecordWriter {
   ingest::Records& records_;
   std::string resource_;
   std::string kubernetes_;  // The resource's `k8s.*` as an object; empty without any.
+  std::map<std::string, std::string, std::less<>> others_;  // The resource's other attributes.
+  std::string displaced_;  // Those to which the record gives another value.
   std::string scope_;
   std::string service_;
   std::string host_;
