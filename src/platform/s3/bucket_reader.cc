@@ -8,7 +8,6 @@
 
 #include "platform/s3/client.h"
 #include "platform/s3/curl_client.h"
-#include "platform/s3/iso_time.h"
 #include "platform/s3/profile_file.h"
 #include "platform/s3/service_errors.h"
 
@@ -108,8 +107,7 @@ class SignedBucketReader final : public BucketReader {
     if (found.more && (found.next_token.empty() || found.next_token == token))
       return Error{ErrorCode::kParse, "the listing makes no progress",
                    "the service must support ListObjectsV2"};
-    BucketPage page{
-        {}, found.more ? found.next_token : "", parse_http_time(response.http.header("date"))};
+    BucketPage page{{}, found.more ? found.next_token : ""};
     for (std::size_t i = 0; i < found.objects.size(); ++i) {
       io::ObjectInfo& object = found.objects[i];
       if (object.size_bytes == 0 && object.key.ends_with('/')) continue;

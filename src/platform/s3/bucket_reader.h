@@ -30,7 +30,6 @@ struct BucketObject {
 struct BucketPage {
   std::vector<BucketObject> objects;  // Up to 1,000, in key order. May be empty before the end.
   std::string next{};                 // The token of the next page; empty after the last one.
-  std::optional<std::int64_t> listed_ns{};  // The service's clock.
 };
 
 // Thread-safe. Requests are retried for a few seconds, and then fail with kUnavailable or kTimeout.
