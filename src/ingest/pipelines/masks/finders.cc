@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "platform/base/text_search.h"
-#include "query/expression/patterns/regex.h"
 #include "query/expression/patterns/regex_literal.h"
 
 namespace lynxdb::pipelines {
@@ -43,9 +42,7 @@ class RegexFinder final : public Finder {
     if (from >= text.size() || hint_.find(text, from) == std::string_view::npos)
       return std::nullopt;
     std::array<std::string_view, kSecretGroupMax + 1> groups;
-    query::Regex::TextNotes text_notes{notes.is_ascii};
-    if (!regex_->find(text, {groups.data(), group_ + 1}, from, text_notes)) return std::nullopt;
-    notes.is_ascii = text_notes.is_ascii;
+    if (!regex_->find(text, {groups.data(), group_ + 1}, from, notes.of_regex)) return std::nullopt;
     const auto start = static_cast<std::size_t>(groups[0].data() - text.data());
     const std::string_view secret = groups[group_];
     const std::size_t begin = secret.empty()

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "platform/base/result.h"
+#include "query/expression/patterns/regex.h"
 
 namespace lynxdb::pipelines {
 
@@ -38,7 +39,7 @@ class Finder {
 
   // What a finder keeps between its searches of one text.
   struct Notes {
-    std::optional<bool> is_ascii;
+    query::Regex::TextNotes of_regex;
     std::optional<std::vector<Match>> matches;  // All of them, in order.
 
     std::optional<Match> first_match(std::size_t from) const;

@@ -71,6 +71,18 @@ TEST(MaskLimits, AQuadraticPatternFailsItsEventAndSaysWhy) {
   }
 }
 
+// A copy for each match would take quadratic time.
+TEST(MaskLimits, ThousandsOfWordClassesCopyATextOnlyOnce) {
+  const FinderPtr finder = *make_regex_finder(R"(id=\w+|#\w{1000}\w{1000}\w{1000})");
+  const std::string text = "id=Ира id=José";
+  Finder::Notes notes;
+  const Match first = finder->find(text, 0, notes).value();
+  EXPECT_EQ(first.end, text.find(' '));
+  EXPECT_EQ(notes.of_regex.with_stand_ins.size(), text.size());
+  const Match second = finder->find(text, first.end, notes).value();
+  EXPECT_EQ(text.substr(second.begin, second.end - second.begin), "id=José");
+}
+
 TEST(MaskLimits, OnlySlowSearchesUseUpTheReserve) {
   using std::chrono::microseconds;
   const FinderPtr finder = *make_regex_finder("a");
