@@ -239,7 +239,10 @@ Result<RegexPtr> Regex::compile(std::string_view pattern, bool ascii_words) {
   return RegexPtr(regex);
 }
 
-std::size_t Regex::compile_cost() const { return engine_->compile_cost(); }
+std::size_t Regex::compile_cost() const {
+  // Choosing stand-ins visits every character of Unicode.
+  return engine_->compile_cost() + (word_engine_ ? word_engine_->stand_ins.size() : 0);
+}
 
 // On ASCII both engines find the same.
 const BoundedRegex& Regex::engine_for(std::string_view text, TextNotes& notes) const {

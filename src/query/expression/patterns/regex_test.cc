@@ -142,6 +142,12 @@ TEST(Regex, ThousandsOfWordClassesGiveGroupsInTheCallersText) {
   EXPECT_EQ(groups[2].data(), nullptr);
 }
 
+// The parser cannot be cancelled, and stops compiling patterns by this cost.
+TEST(Regex, ChoosingStandInsCountsAsCompileCost) {
+  EXPECT_LT(regex_of("\\w{1000}")->compile_cost(), 10'000U);
+  EXPECT_GT(regex_of("a" + kManyWords)->compile_cost(), 1'000'000U);
+}
+
 TEST(Regex, RefusesThousandsOfWordClassesBesideHundredsOfLetters) {
   const auto letters = [](int count) {
     std::string pattern;
