@@ -101,10 +101,9 @@ struct Ingested {
   std::vector<std::uint32_t> conflicting_rows{};
 };
 
-// When the store left feature levels 7 and 8; 0 if it never had them. Some defaults depend on it.
+// When the store left feature level 7; 0 if it never had it. Some defaults depend on it.
 struct UpgradeStatus {
   std::int64_t left_level_7_ns = 0;
-  std::int64_t left_level_8_ns = 0;
 };
 
 // Called once, on any thread, within append() or later. Must be quick.

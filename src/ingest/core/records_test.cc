@@ -189,7 +189,6 @@ TEST(SourceNames, StayLegacyInAStoreFromBeforeLevel8UnlessTheyAreSet) {
     UpgradeStatus status;
   } sink;
   Ingester ingester(sink, base::real_clock(), {}, 1);
-  sink.status = {.left_level_8_ns = 1};
   EXPECT_EQ(ingester.source_names(), SourceNames::kContainer);
   sink.status = {.left_level_7_ns = 1};
   EXPECT_EQ(ingester.source_names(), SourceNames::kLegacy);

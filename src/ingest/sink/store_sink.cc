@@ -311,7 +311,7 @@ std::vector<RefusedRows> rows_in_indexes(const IngestBatch& request,
 }  // namespace
 
 UpgradeStatus StoreSink::upgrade_status() const {
-  return {.left_level_7_ns = store_.upgraded_ns(), .left_level_8_ns = store_.left_level_8_ns()};
+  return {.left_level_7_ns = store_.upgraded_ns()};
 }
 
 void StoreSink::append(IngestBatch batch, IngestDone done) {

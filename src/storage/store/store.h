@@ -208,8 +208,7 @@ class Store {
   virtual Result<> log_health() const = 0;
   // What may be written for others, and by which rules they answer.
   virtual base::FeatureLevel feature_level() const = 0;
-  virtual std::int64_t upgraded_ns() const = 0;      // See metadata::State.
-  virtual std::int64_t left_level_8_ns() const = 0;  // See metadata/level_8_end.h.
+  virtual std::int64_t upgraded_ns() const = 0;  // See metadata::State.
   // What an append would be refused with now: health(), kOverloaded or kUnavailable; or nothing.
   virtual Result<> takes_events() const = 0;
   // False while appends should wait for a flush (flush_pace.h). None waits within a WriteScope.

@@ -6,7 +6,6 @@
 #include <memory>
 #include <optional>
 
-#include "consensus/metadata/level_8_end.h"
 #include "platform/base/mutex.h"
 #include "platform/base/thread.h"
 #include "storage/store/compaction/compactor.h"
@@ -58,9 +57,6 @@ class StoreImpl final : public Store, public ReplicatedLog {
   Result<> log_health() const override;
   base::FeatureLevel feature_level() const override;
   std::int64_t upgraded_ns() const override { return metadata_.state()->upgraded_ns; }
-  std::int64_t left_level_8_ns() const override {
-    return metadata::left_level_8_ns(metadata_.state()->records);
-  }
   Result<> takes_events() const override;
   bool has_ample_room() const override {
     return is_replicated() || pace_.is_ample(tail_.size().bytes);
