@@ -2,6 +2,8 @@
 #include <gtest/gtest.h>
 
 #include <array>
+#include <atomic>
+#include <thread>
 
 #include "consensus/metadata/live_objects.h"
 #include "consensus/metadata/local_metadata.h"
@@ -9,8 +11,10 @@
 #include "consensus/metadata/testing.h"
 #include "consensus/metadata/views.h"
 #include "platform/base/hash.h"
+#include "platform/base/stop_scope.h"
 #include "platform/io/local_object_store.h"
 #include "platform/io/memory_file.h"
+#include "platform/io/testing.h"
 #include "storage/backup/restore.h"
 #include "storage/backup/snapshots.h"
 #include "storage/store/manifest/manifest.h"
@@ -125,6 +129,56 @@ TEST_F(BackupTest, PruningKeepsSharedObjectsAndWaitsForLiveLocks) {
   EXPECT_EQ(repository_.remove(old, false).value(), 3U);
   EXPECT_FALSE(location_->head("data/segments/1"));
   EXPECT_TRUE(repository_.verify(kept, progress_)->empty());
+}
+
+// After its first change, it is silent for as long as S3's retries of a delete take.
+class SilentStore final : public io::testing::ForwardingObjectStore {
+ public:
+  SilentStore(io::ObjectStore& real, base::ManualClock& clock)
+      : ForwardingObjectStore(real), clock_(clock) {}
+
+  std::atomic<int> changes{0};
+  std::atomic<int> given_up{0};
+  std::atomic<bool> time_passes{false};
+
+ private:
+  Result<> changing(const std::function<Result<>()>& change) override {
+    if (++changes == 1) return change();
+    while (!time_passes) std::this_thread::yield();
+    for (int tenths = 0; tenths < 8400 && !base::must_stop(); ++tenths) {
+      clock_.advance(std::chrono::milliseconds(100));
+      std::this_thread::sleep_for(std::chrono::milliseconds(1));
+    }
+    if (base::must_stop()) ++given_up;
+    return Error{ErrorCode::kTimeout, "the server stopped responding"};
+  }
+
+  base::ManualClock& clock_;
+};
+
+TEST_F(BackupTest, ReleasingALockGivesUpOnASilentStore) {
+  SilentStore store(*location_, clock_);
+  auto lock = RepositoryLock::acquire(store, RepositoryLock::Mode::kShared, clock_).value();
+  while (store.changes < 2) std::this_thread::yield();  // The first renewal is under way.
+  store.time_passes = true;
+  lock.reset();
+  EXPECT_EQ(store.changes, 3);
+  EXPECT_EQ(store.given_up, 2);
+}
+
+TEST_F(BackupTest, ALocationThatHasLostEverythingIsNotTakenForMissingSegments) {
+  add_segments({"one"});
+  const std::string id = back_up()->id;
+  const auto target = open_store("target");
+  const auto restore = [&] {
+    return restore_objects(repository_, id, *metadata_->state(), *target, progress_);
+  };
+  location_->remove(std::array{std::string("data/segments/1")}).value();
+  EXPECT_EQ(restore().value().at(0).fault, Fault::kMissing);
+  location_->remove(std::array{std::string(kRepositoryMarker)}).value();
+  const auto lost = restore();
+  ASSERT_FALSE(lost);
+  EXPECT_EQ(lost.error().code, ErrorCode::kUnavailable);
 }
 
 TEST_F(BackupTest, ASuspendedProcessLosesItsLock) {

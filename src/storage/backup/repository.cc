@@ -136,7 +136,14 @@ ReadChunk Repository::chunks(const Object& object) const {
 }
 
 Result<Fault> Repository::check(const Object& object, Progress& progress) const {
-  return check_object(object, *store_, kDataPrefix + object.key, progress);
+  const Fault fault = TRY(check_object(object, *store_, kDataPrefix + object.key, progress));
+  if (fault != Fault::kMissing) return fault;
+  // A store that denies having anything proves no loss, and must not invite --accept-loss.
+  const auto marker = store_->head(kRepositoryMarker);
+  if (marker) return fault;
+  return Error{ErrorCode::kUnavailable,
+               "the backup location can no longer be read: " + marker.error().message,
+               "check its service or disk, and run the command again"};
 }
 
 Result<std::unique_ptr<RepositoryLock>> Repository::lock_for_reading() const {

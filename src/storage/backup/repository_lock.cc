@@ -5,6 +5,7 @@
 #include <span>
 
 #include "platform/base/random_id.h"
+#include "platform/base/stop_scope.h"
 #include "storage/backup/transfer.h"
 
 namespace lynxdb::backup {
@@ -12,6 +13,16 @@ namespace {
 
 constexpr std::int64_t kLockExpiryNs = std::chrono::nanoseconds(RepositoryLock::kExpiry).count();
 constexpr std::chrono::seconds kLockRenewal{30};
+constexpr std::int64_t kPatienceNs = 10'000'000'000;
+
+// A lock that stays expires, so it is not worth the minutes that the store's retries can take.
+void try_remove_lock(io::ObjectStore& store, const std::string& key, const base::Clock& clock) {
+  const auto is_late = [&, end_ns = clock.wall_ns() + kPatienceNs] {
+    return clock.wall_ns() >= end_ns;
+  };
+  const base::StopScope scope(is_late);
+  (void)store.remove(std::span(&key, 1));
+}
 
 }  // namespace
 
@@ -22,8 +33,10 @@ RepositoryLock::RepositoryLock(io::ObjectStore& store, Mode mode, const base::Cl
       renewed_ns_(clock.wall_ns()) {}
 
 RepositoryLock::~RepositoryLock() {
+  // Not at once: a renewal that is cut off may arrive after the removal, and leave the lock behind.
+  give_up_ns_ = clock_.wall_ns() + kPatienceNs;
   renewal_.stop();
-  (void)store_.remove(std::span(&key_, 1));  // Otherwise it expires.
+  try_remove_lock(store_, key_, clock_);
 }
 
 Result<std::unique_ptr<RepositoryLock>> RepositoryLock::acquire(io::ObjectStore& store, Mode mode,
@@ -44,7 +57,7 @@ Result<> RepositoryLock::check_rivals(Mode mode) {
   return for_each_object(store_, "locks/", [&](const io::ObjectInfo& other) -> Result<> {
     if (other.key == key_) return {};
     if (now_ns - other.modified_ns > kLockExpiryNs) {
-      (void)store_.remove(std::span(&other.key, 1));
+      try_remove_lock(store_, other.key, clock_);
       return {};
     }
     if (mode == Mode::kShared && other.key.starts_with("locks/shared-")) return {};
@@ -56,6 +69,8 @@ Result<> RepositoryLock::check_rivals(Mode mode) {
 }
 
 void RepositoryLock::renew() {
+  const auto is_late = [this] { return clock_.wall_ns() >= give_up_ns_; };
+  const base::StopScope scope(is_late);
   const std::int64_t now_ns = clock_.wall_ns();
   if (check() && store_.put(key_, "") && check()) renewed_ns_ = now_ns;
 }

@@ -25,7 +25,7 @@ class RepositoryLock {
   // Errors: kConflict, and the store's.
   static Result<std::unique_ptr<RepositoryLock>> acquire(io::ObjectStore& store, Mode mode,
                                                          const base::Clock& clock);
-  ~RepositoryLock();
+  ~RepositoryLock();  // Waits at most 20 seconds for a store that does not answer.
 
   // kConflict once others may have taken it for expired, as after a suspend.
   Result<> check() const;
@@ -40,6 +40,7 @@ class RepositoryLock {
   const base::Clock& clock_;
   const std::string key_;
   std::atomic<std::int64_t> renewed_ns_;
+  std::atomic<std::int64_t> give_up_ns_{INT64_MAX};  // When a renewal is no longer waited for.
   base::PeriodicThread renewal_;
 };
 
