@@ -46,7 +46,8 @@ void RetentionManager::start() {
   record();
   if (const std::string rules = own_text(); rules != rules_text(options_.rules))
     options_.log(base::Severity::kInfo,
-                 "keeping stored limits that the configuration omits: retention is " + rules);
+                 "keeping stored limits that the configuration omits: retention is " + rules +
+                     (snapshot().wanted.is_paused ? " once the restore is finished" : ""));
   thread_.start([this] {
     if (is_due()) record();
     return std::chrono::seconds(1);
@@ -328,7 +329,8 @@ void RetentionManager::report_changes(const Snapshot& before, const Snapshot& af
   const std::string from = rules_text(before.history.latest);
   const std::string to = rules_text(after.history.latest);
   if (!before.history.nodes.empty() && from != to)
-    report("retention changed from " + from + " to " + to,
+    report(after.wanted.is_paused ? "nothing expires until `lynxdb restore --finish`"
+                                  : "retention changed from " + from + " to " + to,
            {{"action", "retention"}, {"before", from}, {"after", to}});
   const retention::Rules enforced = after.policy().enforced;
   if (!covers(enforced, before.policy().enforced))

@@ -293,6 +293,24 @@ TEST_F(RetentionManagerTest, WaitsUntilARestoreIsFinished) {
   EXPECT_EQ(enforced_after(24h), "1d");
 }
 
+TEST_F(RetentionManagerTest, ARestoredServerLogsThatItsRetentionWaits) {
+  restart("30d", true);
+  put_record("_restore", "paused", "");
+  std::vector<std::string> lines;
+  RetentionManager::Options options{.metadata = metadata_,
+                                    .clock = clock_,
+                                    .rules = retention::parse_rules("7d").value(),
+                                    .has_period = false,
+                                    .grace = 24h};
+  options.log = [&](base::Severity, std::string_view line) { lines.emplace_back(line); };
+  manager_.emplace(std::move(options));
+  manager_->start();
+  manager_.reset();
+  EXPECT_THAT(lines, ::testing::ElementsAre(
+                         "nothing expires until `lynxdb restore --finish`",
+                         ::testing::EndsWith("retention is 30d once the restore is finished")));
+}
+
 TEST_F(RetentionManagerTest, UndoesDropsNewestFirstUntilTheirTimeIsUp) {
   restart("0", true);
   flush_event("web");
