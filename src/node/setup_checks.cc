@@ -41,9 +41,15 @@ Result<RetainedData> bucket_costs(const config::StorageConfig& config) {
   else if (costs.has_versions)
     kept.temporarily.emplace_back(
         "deleted segments stay as old versions until the lifecycle rule expires them");
+  else
+    kept.temporarily.emplace_back("versioning is off");
   if (costs.keeps_lost_uploads)
     kept.indefinitely.emplace_back(
         "parts of lost uploads stay: add a lifecycle rule with AbortIncompleteMultipartUpload");
+  else if (!config.s3_endpoint.empty() && !costs.may_soft_delete)
+    kept.temporarily.emplace_back(
+        "lost uploads were not checked: unless this service removes them by itself, it needs a "
+        "rule with AbortIncompleteMultipartUpload");
   if (costs.may_soft_delete)
     kept.temporarily.emplace_back(
         "soft delete was not checked: by default, Cloud Storage keeps and bills deleted objects "

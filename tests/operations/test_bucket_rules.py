@@ -72,6 +72,7 @@ def test_status_and_doctor_name_a_rule_that_expires_live_objects(bucket, binary,
     db.settings["storage.staging_max_bytes"] = "1000tb"
     found = checks(db, 0)
     assert found["s3_expiry"].startswith("ok") and "outage stops writes" in found["disk_limits"]
+    assert re.match("ok: .*versioning is off; lost uploads were not checked", found["s3_costs"])
 
 
 def test_a_bucket_that_requires_a_kms_key_can_be_used(bucket, binary, enter):

@@ -343,7 +343,7 @@ Check check_bucket_costs(const Result<node::RetainedData>& kept) {
             "s3:GetLifecycleConfiguration): " +
                 kept.error().message};
   const bool is_fine = kept->indefinitely.empty();
-  std::string detail = is_fine ? "no lifecycle rule is missing"
+  std::string detail = is_fine ? "found no need for another lifecycle rule"
                                : "the bucket retains hidden data that is still billed";
   for (const std::string& what : kept->indefinitely) detail += "; " + what;
   for (const std::string& what : kept->temporarily) detail += "; " + what;
