@@ -14,7 +14,8 @@ namespace lynxdb::ingest {
 namespace {
 
 constexpr std::string_view kRemedy =
-    "to keep such events, start the server with a longer --retention (0 = forever) and send ";
+    "to keep such events, raise `retention` in each server's configuration or its --retention "
+    "(0 = forever) and send ";
 
 std::string older_than(const IngestLimits& limits) {
   const retention::Rules& rules = limits.retention->enforced;

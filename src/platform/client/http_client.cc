@@ -91,8 +91,8 @@ struct HttpClient::Transfer {
         code == CURLE_PEER_FAILED_VERIFICATION || code == CURLE_SSL_ISSUER_ERROR;
     if (is_rejected)
       unreached.suggestion =
-          "if you know the server, accept its certificate once with `lynxdb login`, or pass "
-          "--tls-skip-verify";
+          "add its certificate authority to the system trust store; or, if you know the server, "
+          "accept its certificate with `lynxdb login` as this user, or pass --tls-skip-verify";
     if (is_rejected || code == CURLE_SSL_CACERT_BADFILE)
       unreached.cause = ErrorCause::kUntrustedCertificate;
     return unreached;
