@@ -38,7 +38,7 @@ SPL2_FORMS = {
     "| bottom 3 f": "| rare 3 f",
     "| latency x every 1m": "| every 1m compute p50(x) AS p50, p95(x) AS p95, p99(x) AS p99, count() AS count",
     "| percentiles x by k": "| stats p50(x) AS p50, p75(x) AS p75, p90(x) AS p90, p95(x) AS p95, p99(x) AS p99 by k",
-    "| errors": "| search level IN (error, err, fatal, crit, critical, alert, emerg, panic, severe) | stats count",
+    "| errors": "| search _level IN (error, fatal) | stats count",
     "| rate by k": "| every 1m by k compute count() AS rate",
     "| slowest g": "| topby 10 g using max(duration_ms)",
     "| proportion x > 1 as n": "| stats count(x > 1) AS n_num, count AS n_den | eval n = n_num / n_den",

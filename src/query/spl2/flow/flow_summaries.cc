@@ -45,14 +45,6 @@ bool read_latency_statistic(Context& context, const FlowClauses& out, const std:
   return parse_alias(context, aggregate.output);
 }
 
-SearchCommand error_levels_search(Span span) {
-  SearchExpr search{.kind = SearchKind::kIn, .field = "level", .span = span};
-  for (const char* level :
-       {"error", "err", "fatal", "crit", "critical", "alert", "emerg", "panic", "severe"})
-    search.values.push_back(bare_pattern(level));
-  return {std::make_shared<const SearchExpr>(std::move(search))};
-}
-
 }  // namespace
 
 bool parse_latency_command(Context& context, std::string_view word,
@@ -95,7 +87,9 @@ bool parse_errors_command(Context& context, std::string_view word, std::vector<C
   FlowGrouping grouping;
   if (!out.read_by(grouping.by) || !out.read_compute(grouping)) return false;
   if (grouping.aggregates.empty()) grouping.aggregates = {out.aggregate("count", nullptr, "count")};
-  out.add("search", error_levels_search(out.span()));
+  SearchExpr search{.kind = SearchKind::kIn, .field = "_level", .span = out.span()};
+  search.values = {bare_pattern("error"), bare_pattern("fatal")};
+  out.add("search", SearchCommand{std::make_shared<const SearchExpr>(std::move(search))});
   return out.add_grouping(std::move(grouping));
 }
 
