@@ -2,8 +2,7 @@
 
 #include <fmt/ranges.h>
 
-#include <utility>
-#include <vector>
+#include <algorithm>
 
 #include "data/event/parse/host_names.h"
 
@@ -80,6 +79,24 @@ void rename_taken(std::string& members, std::string_view prefix, TakenLabels tak
       std::string(prefix) + "host",
       hosts.size() == 1 ? std::string(hosts[0]) : fmt::format("[{}]", fmt::join(hosts, ",")),
       members);
+}
+
+void SharedMembers::assign(std::string_view members) {
+  by_name_.clear();
+  input::for_each_member(object_.assign("{").append(members) += '}',
+                         [&](auto name, auto value) { by_name_.emplace_back(name, value); });
+  std::ranges::stable_sort(by_name_, {}, [](auto m) { return m.first; });  // The last one counts.
+}
+
+void SharedMembers::copy_overridden(std::string_view later, std::string_view prefix, JsonRoom room,
+                                    std::string& out, std::string_view kept) {
+  if (by_name_.empty() || later.empty()) return;
+  input::for_each_member(later_.assign("{").append(later) += '}', [&](auto name, auto value) {
+    const auto same = std::ranges::equal_range(by_name_, name, {}, [](auto m) { return m.first; });
+    if (same.empty() || same.back().second == value || room.is_used_up(out)) return;
+    if (kept.empty() || !name.starts_with(kept))
+      append_member(std::string(prefix).append(name), same.back().second, out);
+  });
 }
 
 }  // namespace lynxdb::protocols

@@ -3,7 +3,10 @@
 
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
+#include "ingest/protocols/json_room.h"
 #include "ingest/protocols/json_values.h"
 
 namespace lynxdb::protocols {
@@ -23,5 +26,18 @@ struct TakenLabels {
 // Puts `prefix` before the names of those members of a JSON object whose values would be lost. A
 // `host` is also displaced by a later one and by a Kubernetes node; several make a list.
 void rename_taken(std::string& members, std::string_view prefix, TakenLabels taken);
+
+// Members that events share and may override. HiddenFields must know the prefixes of their copies.
+class SharedMembers {
+ public:
+  void assign(std::string_view members);
+  // Appends behind `prefix` those that `later` changes, unless their names begin with `kept`.
+  void copy_overridden(std::string_view later, std::string_view prefix, JsonRoom room,
+                       std::string& out, std::string_view kept = {});
+
+ private:
+  std::string object_, later_;
+  std::vector<std::pair<std::string_view, std::string_view>> by_name_;  // Views of `object_`.
+};
 
 }  // namespace lynxdb::protocols

@@ -67,10 +67,14 @@ class LogReader {
       append_text_member(severity_hides_level(*log.message) ? "ddstatus" : "severity", log.status,
                          fields_);
     if (!log.attributes.empty()) fields_.append(fields_.empty() ? "" : ",").append(log.attributes);
+    std::string displaced;
+    const auto own = base::trim(std::string_view(fields_).substr(tag_fields_.size()), ",");
+    of_tags_.copy_overridden(own, "ddtags.", {records_.line_bytes_max()}, displaced);
     ingest::Record record{.time_ns = log.time_ns ? log.time_ns : shared_.time_ns,
                           .message = *log.message,
                           .host = first_of(log.hostname, shared_.hostname, "host"),
-                          .source = service.empty() ? ddsource : service};
+                          .source = service.empty() ? ddsource : service,
+                          .copied_fields = displaced};
     rename_taken(fields_, "attributes.",
                  {.host = !record.host.empty(),
                   .source = !record.source.empty(),
@@ -88,6 +92,7 @@ class LogReader {
     tags_.add(shared_tags_);
     tag_fields_.clear();
     tags_.append_fields(tag_fields_);
+    of_tags_.assign(tag_fields_);
   }
 
   void read_member(std::string_view name, std::string_view value, Log& log) {
@@ -135,6 +140,7 @@ class LogReader {
   std::string_view ddtags_;
   Tags tags_;
   std::string tag_fields_;
+  SharedMembers of_tags_;
   event::Arena arena_;  // Texts without their escapes: about as much as the body.
   std::string fields_;
 };

@@ -66,6 +66,7 @@ TEST_F(DatadogLogs, AttributesWinOverTagsAndTheLogOverItsRequest) {
                       {"message":"b","ddtags":"service:tagged"})",
                    {.ddtags = "env:all,host:tag", .ddsource = "go", .time_ns = kNow - 5}));
   expect("env", {"own", "all"});
+  expect("ddtags.env", {"all", ""});
   expect("http.code", {"200", ""});
   expect("host", {"h", "tag"});
   expect("_source", {"go", "tagged"});

@@ -126,7 +126,19 @@ TEST(OtlpLogs, AnAttributeOfTheRecordWinsOverThatOfItsResource) {
       pb_bytes(1, pb_bytes(1, pair(1, "env", pb_bytes(1, "all"))) +
                       pb_bytes(2, pb_bytes(2, pair(6, "env", pb_bytes(1, "own")))));
   EXPECT_THAT(events(request, Encoding::kProtobuf), ElementsAre(Contains("env=own")));
-  EXPECT_THAT(events(request, Encoding::kProtobuf), ElementsAre(Contains("resource.env=all")));
+  EXPECT_THAT(events(request, Encoding::kProtobuf), ElementsAre(Contains("otel.resource.env=all")));
+}
+
+TEST(OtlpLogs, OverriddenAttributesOfScopeAndResourceKeepTheirValues) {
+  const std::string resource = pair(1, "a", pb_bytes(1, "first")) + pair(1, "a", pb_bytes(1, "r"));
+  const std::string scope = pair(3, "a", pb_bytes(1, "s")) + pair(3, "b", pb_bytes(1, "s"));
+  const std::string record = pb_bytes(2, pair(6, "b", pb_bytes(1, "own")));
+  const std::string request = pb_bytes(
+      1, pb_bytes(1, resource) + pb_bytes(2, pb_bytes(1, scope) + record) + pb_bytes(2, record));
+  EXPECT_THAT(
+      events(request, Encoding::kProtobuf),
+      ElementsAre(IsSupersetOf({"a=s", "otel.resource.a=r", "b=own", "otel.scope.attributes.b=s"}),
+                  Not(Contains(StartsWith("otel.")))));
 }
 
 TEST(OtlpLogs, AnAttributeOfTheResourceIsNotCopiedIfTheRecordRepeatsIt) {
@@ -134,7 +146,7 @@ TEST(OtlpLogs, AnAttributeOfTheResourceIsNotCopiedIfTheRecordRepeatsIt) {
       pb_bytes(1, pb_bytes(1, pair(1, "env", pb_bytes(1, "all"))) +
                       pb_bytes(2, pb_bytes(2, pair(6, "env", pb_bytes(1, "all")))));
   EXPECT_THAT(events(request, Encoding::kProtobuf),
-              ElementsAre(::testing::Not(Contains("resource.env=all"))));
+              ElementsAre(::testing::Not(Contains(StartsWith("otel.")))));
 }
 
 TEST(OtlpLogs, TheSeverityIsTheLevelWhateverTheBodySays) {

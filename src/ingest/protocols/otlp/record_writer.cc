@@ -5,7 +5,6 @@
 
 #include "data/input/json_members.h"
 #include "ingest/protocols/json_values.h"
-#include "ingest/protocols/taken_names.h"
 #include "platform/base/text.h"
 
 namespace lynxdb::protocols::otlp {
@@ -43,7 +42,6 @@ void RecordWriter::set_resource(std::string_view members) {
   service_.clear();
   host_.clear();
   kubernetes_.clear();
-  others_.clear();
   event::Arena arena;
   std::string node;
   std::string container;
@@ -54,7 +52,6 @@ void RecordWriter::set_resource(std::string_view members) {
     if (name == "k8s.node.name") node = json_text(value, arena);
     if (name == "k8s.container.name" || (name == "container.name" && container.empty()))
       container = json_text(value, arena);
-    if (!name.starts_with("k8s.")) others_[std::string(name)] = value;
     if (name.starts_with("k8s.") && name.size() <= kOverrideNameBytesMax &&
         kubernetes_.size() + value.size() < kOverridesBytesMax &&
         name.find('\\') == std::string_view::npos)
@@ -65,11 +62,13 @@ void RecordWriter::set_resource(std::string_view members) {
   if (service_.empty() && records_.has_container_sources()) service_ = container;
   resource_.clear();
   append_with_free_names(members, "resource.", !host_.empty(), resource_);
+  of_resource_.assign(resource_);
 }
 
 void RecordWriter::set_scope(std::string_view members) {
   scope_.clear();
   append_with_free_names(members, "otel.scope.", !host_.empty(), scope_);
+  of_scope_.assign(scope_);
 }
 
 void RecordWriter::add(const LogRecord& record) {
@@ -87,11 +86,9 @@ void RecordWriter::add(const LogRecord& record) {
 ingest::Record RecordWriter::convert(const LogRecord& record) {
   write_fields(record);
   displaced_.clear();
-  input::for_each_member('{' + std::string(record.attributes) + '}', [&](auto name, auto value) {
-    const auto other = others_.find(name);
-    if (other != others_.end() && other->second != value && !room().is_used_up(displaced_))
-      append_member("resource." + other->first, other->second, displaced_);
-  });
+  of_resource_.copy_overridden(scope_, "otel.resource.", room(), displaced_);
+  of_resource_.copy_overridden(record.attributes, "otel.resource.", room(), displaced_, "k8s.");
+  of_scope_.copy_overridden(record.attributes, "otel.scope.attributes.", room(), displaced_);
   // Collectors parse a line into attributes, which must not move it to another pod or namespace.
   const bool may_displace =
       !kubernetes_.empty() && (record.attributes.find("k8s") != std::string_view::npos ||

@@ -3,14 +3,13 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <string>
 #include <string_view>
 #include <utility>
 
 #include "ingest/core/records.h"
 #include "ingest/protocols/batch_times.h"
-#include "ingest/protocols/json_room.h"
+#include "ingest/protocols/taken_names.h"
 #include "platform/base/result.h"
 
 namespace lynxdb::protocols::otlp {
@@ -56,8 +55,8 @@ class RecordWriter {
   ingest::Records& records_;
   std::string resource_;
   std::string kubernetes_;  // The resource's `k8s.*` as an object; empty without any.
-  std::map<std::string, std::string, std::less<>> others_;  // The resource's other attributes.
-  std::string displaced_;  // Those to which the record gives another value.
+  SharedMembers of_resource_, of_scope_;
+  std::string displaced_;  // Copies of their overridden values.
   std::string scope_;
   std::string service_;
   std::string host_;
