@@ -284,6 +284,12 @@ HiddenFields::HiddenFields(std::span<const std::string> patterns) {
     if (std::string path = without_subscripts(pattern); path != pattern)
       patterns_.push_back(std::move(path));
   }
+  // Protocols keep an overridden value under a longer name.
+  for (const std::string& pattern : std::vector(patterns_)) {
+    for (const char* prefix : {"otel.resource.", "otel.scope.attributes.", "ddtags."})
+      patterns_.push_back(prefix + pattern);
+    if (field_glob(pattern).matches("tenant")) patterns_.emplace_back("label.tenant");
+  }
   for (const std::string& pattern : patterns_) globs_.push_back(field_glob(pattern));
   for (const std::string_view prefix : event::kHitPrefixes) {
     const std::string_view document = prefix.substr(0, prefix.size() - 1);

@@ -64,6 +64,15 @@ TEST(HiddenColumns, IncludeTheSecondNameOfAHitsMemberInThatHitOnly) {
         << pattern;
 }
 
+TEST(HiddenColumns, IncludeTheCopiesOfOverriddenValues) {
+  const HiddenFields hidden(std::vector<std::string>{"user", "ten*"});
+  for (const char* copy :
+       {"otel.resource.user.email", "otel.scope.attributes.user", "ddtags.user", "label.tenant"})
+    EXPECT_EQ(hidden.effect_on(copy), HiddenFields::Effect::kAll) << copy;
+  for (const char* other : {"otel.resource.env", "resource.user", "label.user"})
+    EXPECT_EQ(hidden.effect_on(other), HiddenFields::Effect::kNone) << other;
+}
+
 TEST(HiddenColumns, IncludeTheLinesFromWhichAHiddenFieldIsParsed) {
   const HiddenFields hidden(std::vector<std::string>{"card", "client_ip"});
   EXPECT_EQ(hidden.effect_on("line.card"), HiddenFields::Effect::kAll);
