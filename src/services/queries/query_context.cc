@@ -155,6 +155,7 @@ Result<QueryView*> QueryContext::view() {
   view_ = TRY(service_.open_view(
       {.partial_results = partial_results_, .deadline = job_.deadline, .cache = cache_use_}));
   activity_.watch(view_.get());
+  store_counters_ = &view_->counters();
   if (caller_ != nullptr) view_ = restricted_view(view_, *caller_);
   return view_.get();
 }
@@ -188,6 +189,8 @@ Result<std::unique_ptr<query::RunningQuery>> QueryContext::start(
     open = [this, query, inner = std::move(open)](const auto& names, const auto& request,
                                                   query::Execution& execution) {
       begin_pass(query, request);
+      for (const spl2::SourceName& name : names)
+        if (is_view_name(*view_, name.name)) reads_materialized_ = true;
       return inner(names, request, execution);
     };
   if (activity_.is_job())
@@ -229,14 +232,16 @@ void QueryContext::note_estimate(std::string text) {
 
 void QueryContext::begin_pass(const std::shared_ptr<const spl2::Query>& query,
                               const query::ScanRequest& request) {
-  tally_->begin_pass(query, request, view_->counters().rows_read);
+  tally_->begin_pass(query, request, store_counters_->rows_read);
 }
 
 std::uint64_t QueryContext::scanned() const {
   // Which rows a scan passes over depends on the hidden events beside them.
   if (caller_ != nullptr && caller_->is_filtered()) return 0;
+  // A shared view reads the recent events of indexes that the caller may not.
+  if (caller_ != nullptr && caller_->is_bound() && reads_materialized_) return 0;
   if (view_ == nullptr) return scanned_;
-  const std::uint64_t rows_read = view_->counters().rows_read;
+  const std::uint64_t rows_read = store_counters_->rows_read;
   return std::max(scanned_, rows_read) - std::min(rows_read, tally_->repeated_rows(rows_read));
 }
 

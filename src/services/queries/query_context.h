@@ -1,6 +1,7 @@
 // One client's query while it runs: its limits, its view of the events, and its figures.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <memory>
@@ -139,6 +140,8 @@ class QueryContext {
   const std::chrono::steady_clock::time_point started_ = std::chrono::steady_clock::now();
   const std::shared_ptr<AnswerMemory> answer_memory_;
   std::shared_ptr<QueryView> view_;
+  const event::ScanCounters* store_counters_ = nullptr;  // A restricted view's own stay at zero.
+  std::atomic<bool> reads_materialized_ = false;
   const std::unique_ptr<ScanTally> tally_;
   std::shared_ptr<lookups::Writer> writer_;
   bool partial_results_ = false;
