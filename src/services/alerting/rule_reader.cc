@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "services/auth/audience.h"
-#include "services/auth/caller.h"
 #include "services/auth/key_json.h"
 #include "services/auth/reads.h"
 #include "services/queries/restricted_view.h"
@@ -93,6 +92,13 @@ Result<auth::Caller::Request> rule_request(const std::string& audience, const st
   return request;
 }
 
+Result<query::SourcePtr> blame_reader(Result<query::SourcePtr> opened, std::string_view reader) {
+  if (!opened && opened.error().message.starts_with("the key '"))
+    if (const auto end = opened.error().message.rfind("' may not "); end != std::string::npos)
+      opened.error().message.replace(0, end + 1, reader);
+  return opened;
+}
+
 RuleReader::RuleReader(queries::QueryService& queries, std::shared_ptr<auth::AuditLog> audit,
                        const base::Clock& clock)
     : queries_(queries), audit_(std::move(audit)), clock_(clock) {}
@@ -145,7 +151,7 @@ Result<alerts::Runner> RuleReader::runner(const View& view, const std::string& a
       queries::restricted_view(view.events, *caller);
   alerts::Runner restricted = runner(*visible, timeout);
   restricted.open = [caller, visible](const auto& names, const auto& scan, auto& execution) {
-    return visible->open(names, scan, execution);
+    return blame_reader(visible->open(names, scan, execution), "the rule");
   };
   return restricted;
 }

@@ -74,7 +74,7 @@ class OwnershipTest : public ::testing::Test {
 
   const std::string pay_ = auth::team_audience("pay");
   const std::string ops_ = auth::team_audience("ops");
-  const std::string rules_ = "alerts: g\nnotify: [r]\nrules: [{alert: A, expr: FROM web-1}]";
+  const std::string rules_ = "alerts: g\nnotify: [r]\nrules: [{alert: A, expr: 'FROM *'}]";
   io::MemoryFileSystem files_{base::real_clock()};
   config::ServerConfig config_;
   std::unique_ptr<metadata::LocalMetadata> store_ =
@@ -184,7 +184,8 @@ TEST_F(OwnershipTest, ANewRuleThatCannotGetItsFirstStateGetsAWarning) {
   const auth::Access lead = holder({"lead"});
   const auto warnings_of = [&](const std::string& name, ReadLogEnd log_end) {
     Edit request{.audience = pay_, .log_end = std::move(log_end), .editor = &lead};
-    const std::string text = "alerts: " + name + "\nnotify: [r]\nrules: [{alert: A, expr: x}]";
+    const std::string text =
+        "alerts: " + name + "\nnotify: [r]\nrules: [{alert: A, expr: FROM web-1}]";
     request.puts.push_back(read_definition(builtin_kinds(), {text}).value());
     return edit(*store_, [] { return Result<>(); }, request, config_, 1).value().warnings;
   };
@@ -209,7 +210,7 @@ TEST_F(OwnershipTest, NobodyChangesAWiderOrAnotherTeamsRuleThroughAMacro) {
   const auth::Access junior = holder({"junior"});
   const auth::Access ops = holder({"ops"});
   const std::string macro = "macro: m\ndefinition: a=1";
-  const std::string rules = "alerts: g\nrules: [{alert: A, expr: 'FROM web-1 | `m`'}]";
+  const std::string rules = "alerts: g\nrules: [{alert: A, expr: 'FROM * | `m`'}]";
   ASSERT_TRUE(save(&junior, pay_, macro));
   ASSERT_TRUE(save(&lead, pay_, rules));
   EXPECT_EQ(save(&junior, pay_, macro + " card=4*").error().code, ErrorCode::kForbidden);
@@ -314,6 +315,79 @@ TEST_F(OwnershipTest, ARuleCannotNameAnotherTeamsReceiver) {
   EXPECT_EQ(save(&both, pay_, rules_).error().code, ErrorCode::kForbidden);
   EXPECT_TRUE(save(&both, ops_, rules_));
   EXPECT_TRUE(save(nullptr, "", rules_));
+}
+
+TEST_F(OwnershipTest, ARuleOrScheduleThatCouldNeverReadIsRefused) {
+  using ::testing::HasSubstr;
+  config_.alerts.receivers = {{.name = "r", .type = config::ReceiverType::kWebhook}};
+  const auth::Access lead = holder({"lead"});
+  const auth::Access boss = holder({"boss"});
+  const std::string bound = R"({"indexes":["web-*"],"sources":[]})";
+  const std::pair<std::string, std::string> refused_index_of[] = {
+      {"error", "main"},
+      {"FROM db", "db"},
+      {"FROM web-1, db", "db"},
+      {"FROM web-1 | append [FROM db]", "db"},
+      {"$x = FROM db; FROM $x", "db"},
+      {"FROM web-1", ""},
+      {"FROM *", ""},
+      {"FROM d*", ""},
+      {"FROM web-1 | append [search error]", ""},
+      {"$x = FROM web-1; FROM $x", ""}};
+  for (const auto& [query, index] : refused_index_of)
+    for (const std::string& text :
+         {"alerts: g\nrules: [{alert: A, window: 5m, expr: '" + query + " | stats count'}]",
+          "savedsearch: s\nschedule: '@daily'\nnotify: [r]\nquery: '" + query + "'"}) {
+      for (const auto& [editor, audience] :
+           {std::pair(&lead, pay_), {&boss, pay_}, {&boss, bound}}) {
+        const Result<Plan> plan = save(editor, audience, text);
+        ASSERT_EQ(plan.has_value(), index.empty()) << audience << text;
+        if (plan) continue;
+        EXPECT_THAT(plan.error().message, HasSubstr("may not read the index '" + index + "'"));
+        EXPECT_THAT(plan.error().suggestion, HasSubstr("FROM web-*"));
+      }
+      EXPECT_TRUE(save(&boss, "", text)) << text;
+    }
+  // Whoever runs it may be able to read more.
+  EXPECT_TRUE(save(&lead, pay_, "savedsearch: unscheduled\nquery: error"));
+}
+
+TEST_F(OwnershipTest, ARuleThatHasLostItsIndexCanStillBeAdopted) {
+  const std::string rules = "alerts: g\nrules: [{alert: A, expr: FROM web-1}]";
+  const auth::Access lead = holder({"lead"});
+  ASSERT_TRUE(save(&lead, pay_, rules));
+  ASSERT_TRUE(save(nullptr, "", "role: narrow\nteam: pay\ncan: [read, alert]\nindexes: [web-2]"));
+  const auth::Access narrow = holder({"narrow"});
+  EXPECT_FALSE(save(&narrow, pay_, rules + " # 1"));
+  EXPECT_TRUE(save(&narrow, pay_, rules, Edit::Handover::kAdopt));
+}
+
+TEST_F(OwnershipTest, DeletingAReceiverNamesWhatUsesIt) {
+  const auth::Access lead = holder({"lead"});
+  const auth::Access ops = holder({"ops"});
+  const std::string receiver = "receiver: r\ntype: webhook\nurl: https://a.example.com";
+  ASSERT_TRUE(save(nullptr, "", "allowlist: all\nhosts: ['*.example.com']"));
+  ASSERT_TRUE(save(&lead, pay_, receiver));
+  ASSERT_TRUE(save(&ops, ops_, receiver));
+  ASSERT_TRUE(save(&ops, ops_, rules_));
+  ASSERT_TRUE(save(&lead, pay_, rules_));
+  ASSERT_TRUE(save(&lead, pay_, "alerts: other\nrules: [{alert: A, expr: FROM web-1}]"));
+  ASSERT_TRUE(save(&lead, pay_, "savedsearch: s\nschedule: '@daily'\nnotify: r\nquery: FROM *"));
+  const auto warnings_of = [&](const auth::Access* editor, const std::string& audience) {
+    const Edit request{.audience = audience,
+                       .deletes = {read_definition(builtin_kinds(), {receiver}).value()},
+                       .dry_run = true,
+                       .editor = editor};
+    return edit(*store_, [] { return Result<>(); }, request, config_, 1).value().warnings;
+  };
+  EXPECT_THAT(warnings_of(&lead, pay_),
+              ::testing::ElementsAre(
+                  "alerts 'g' of the team pay uses receiver 'r', and its messages will not be sent",
+                  "savedsearch 's' of the team pay uses receiver 'r', and its schedule will stop"));
+  ASSERT_TRUE(save(nullptr, "", receiver));
+  EXPECT_THAT(warnings_of(nullptr, ""), ::testing::IsEmpty());
+  EXPECT_THAT(warnings_of(&ops, ops_),
+              ::testing::ElementsAre(::testing::HasSubstr("will send to the server's receiver")));
 }
 
 TEST_F(OwnershipTest, VersionsStayWithinTheirRoomAndNeverBlockAChange) {

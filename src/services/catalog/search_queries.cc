@@ -6,12 +6,18 @@
 #include <utility>
 #include <variant>
 
+#include "consensus/metadata/views.h"
+#include "platform/base/json.h"
 #include "platform/base/stop_scope.h"
 #include "query/engine/parse_query.h"
+#include "query/engine/plan/plan.h"
 #include "query/spl2/traits.h"
+#include "services/auth/reads.h"
 #include "services/catalog/kinds/macros.h"
 #include "services/catalog/kinds/receiver.h"
+#include "services/catalog/kinds/role.h"
 #include "services/catalog/kinds/search.h"
+#include "services/catalog/kinds/view.h"
 #include "services/catalog/search_schedule.h"
 #include "services/catalog/search_shelf.h"
 #include "services/notify/encoders/encoder.h"
@@ -40,7 +46,7 @@ spl2::ParseOptions search_parse_options(const metadata::State& after, const Edit
 // `query` is null if it is invalid.
 Result<> check_scheduling(const metadata::State& after, const Edit& request,
                           const config::AlertsConfig& alerts, const Schedule& schedule,
-                          const spl2::Query* query) {
+                          const std::string& ownership, const spl2::Query* query) {
   if (schedule.cron.empty()) return {};
   if (after.feature_level < base::FeatureLevel::kLevel11)
     return Error{ErrorCode::kConflict, "schedules need feature level 11",
@@ -60,6 +66,10 @@ Result<> check_scheduling(const metadata::State& after, const Edit& request,
                    "name one for email, a chat or a webhook"};
   }
   if (query == nullptr) return {};
+  const std::string reads =
+      TRY(auth::rule_reads(request.audience, auth::decode_ownership(ownership),
+                           auth::read_roles(after.records, read_role)));
+  TRY(check_indexes_read(*query, after.records, request.audience, reads));
   const spl2::Command* const write = spl2::first_write(*query);
   if (write == nullptr && schedule.notify.empty())
     return Error{ErrorCode::kInvalidArgument, "its schedule would have no effect",
@@ -69,6 +79,33 @@ Result<> check_scheduling(const metadata::State& after, const Edit& request,
 }
 
 }  // namespace
+
+Result<> check_indexes_read(const spl2::Query& query, const metadata::Records& records,
+                            const std::string& audience, std::string_view reads) {
+  std::vector<std::string> patterns = base::Json(audience)["indexes"].texts();  // Of a bound key.
+  for (const auth::Role& grant : auth::decode_reads(reads).value_or(std::vector<auth::Role>())) {
+    if (grant.indexes.empty()) return {};
+    patterns.append_range(grant.indexes);
+  }
+  // A subsearch without FROM reads what the pipeline around it does.
+  const auto check = [&](this auto& self, const spl2::Pipeline& part, bool inherits) -> Result<> {
+    const std::vector<spl2::SourceName> sources = query::sources_of(part, {});
+    // Who may read a view can change without this definition, so each run decides that.
+    for (const auto& [name, is_glob, is_cte, span] : sources)
+      if (!(inherits && part.sources.empty()) && !is_glob && !is_cte &&
+          !auth::covers(patterns, name) &&
+          !records.find(kViewKind.name, metadata::unqualified_view_name(name)))
+        return Error{ErrorCode::kForbidden,
+                     fmt::format("it may not read the index '{}', so every run would fail", name),
+                     fmt::format("name its index with FROM, as in FROM {}", patterns.front())};
+    for (const spl2::Command& command : part.commands)
+      for (const spl2::PipelinePtr& sub : spl2::subsearches_of(command))
+        TRY(self(*sub, inherits || sub->continues || !sources.empty() || !part.sources.empty()));
+    return {};
+  };
+  for (const spl2::Cte& cte : query.ctes) TRY(check(*cte.pipeline, false));
+  return check(*query.main, false);
+}
 
 // A search outlives the macros and searches that it calls. Refusing it would let anyone's broken
 // search stop the apply of a whole export.
@@ -90,19 +127,15 @@ Result<> check_search_queries(const metadata::State& state, const Edit& request,
     if (base::must_stop()) return abandoned_request();
     options.dialect = spl2::dialect_named(search.dialect).value_or(spl2::Dialect::kLynx);
     const auto parsed = query::parse_query(search.query, options);
-    if (Result<> allowed =
-            check_scheduling(after, request, alerts, schedule, std::get_if<spl2::Query>(&parsed));
-        !allowed)
+    const auto* const tree = std::get_if<spl2::Query>(&parsed);
+    Result<> allowed = check_scheduling(after, request, alerts, schedule, search.ownership, tree);
+    const spl2::Command* const write = tree == nullptr ? nullptr : spl2::first_write(*tree);
+    if (allowed && write != nullptr && request.check_write) allowed = request.check_write(*write);
+    if (!allowed)
       return std::move(allowed).error().in(fmt::format("savedsearch '{}'", search.name));
-    if (const auto* errors = std::get_if<std::vector<spl2::ParseError>>(&parsed)) {
+    if (const auto* errors = std::get_if<std::vector<spl2::ParseError>>(&parsed))
       plan.warnings.push_back(fmt::format("savedsearch '{}' has an invalid query: {}", search.name,
                                           errors->front().message));
-      continue;
-    }
-    const spl2::Command* const write = spl2::first_write(std::get<spl2::Query>(parsed));
-    if (write == nullptr || !request.check_write) continue;
-    if (Result<> allowed = request.check_write(*write); !allowed)
-      return std::move(allowed).error().in(fmt::format("savedsearch '{}'", search.name));
   }
   return {};
 }

@@ -185,7 +185,7 @@ Result<RunResult> execute(const RunParts& parts, const SearchRun& run,
   const auto open = [&](const auto& names, auto&... scan) {
     for (const spl2::SourceName& name : names)
       if (author.caller != nullptr) author.caller->note_read(name.name);
-    return view->open(names, scan...);
+    return alerting::blame_reader(view->open(names, scan...), "the search");
   };
   const auto running = TRY(context.start(limited(context, query, 0, kReportRowsMax), bounds, open));
   queries::RowPage page = TRY(

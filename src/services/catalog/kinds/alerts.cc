@@ -18,6 +18,7 @@
 #include "services/catalog/kinds/receiver.h"
 #include "services/catalog/kinds/role.h"
 #include "services/catalog/kinds/rule_renames.h"
+#include "services/catalog/search_queries.h"
 #include "services/notify/receiver_names.h"
 
 namespace lynxdb::catalog {
@@ -125,11 +126,21 @@ Result<> check_receivers(std::span<const config::ReceiverConfig> all, std::strin
 }
 
 Result<> check_rule_roles(const Proposal& proposal, const auth::RoleSet& roles,
-                          const metadata::Record& group, Effects& effects) {
+                          const metadata::Record& group, std::span<const alerts::Rule> rules,
+                          Effects& effects) {
   const std::string reads =
       TRY(auth::rule_reads(group.audience, auth::decode_ownership(group.ownership), roles));
   const metadata::RecordPtr before =
       proposal.state.records.find(group.kind, group.name, group.audience);
+  // One rule that cannot read must not keep its group from being adopted or unshared.
+  const bool has_new_text = before == nullptr || before->body != group.body;
+  for (const alerts::Rule& rule : rules) {
+    if (!has_new_text || group.audience.empty() || rule.query.logql != nullptr) continue;
+    const auto parsed = query::parse_query(rule.query.text);
+    if (const auto* tree = std::get_if<spl2::Query>(&parsed))
+      if (Result<> read = check_indexes_read(*tree, proposal.after, group.audience, reads); !read)
+        return std::move(read).error().in("rule " + state_name(rule));
+  }
   if (before == nullptr) return {};
   const Result<std::string> earlier =
       auth::rule_reads(group.audience, auth::decode_ownership(before->ownership), roles);
@@ -157,8 +168,8 @@ Result<Effects> preview_alerts(const Proposal& proposal) {
   const std::vector<metadata::View> stored_views = views_for_warnings(proposal);
   for (const metadata::RecordPtr& record : proposal.after.list(kAlertsKind.name)) {
     if (record->revision <= proposal.state.records.revision()) continue;
-    TRY(check_rule_roles(proposal, roles, *record, effects));
     const std::vector<alerts::Rule> rules = TRY(read_rules(record->body, definitions));
+    TRY(check_rule_roles(proposal, roles, *record, rules, effects));
     const std::set<std::string> renamed = follow_renames(proposal, *record, rules, effects);
     for (const alerts::Rule& rule : rules) {
       TRY(check_receivers(receivers, proposal.audience, rule, missing));

@@ -15,6 +15,7 @@
 #include "services/catalog/kinds/allowlist.h"
 #include "services/catalog/kinds/receiver_secrets.h"
 #include "services/catalog/kinds/role.h"
+#include "services/catalog/search_schedule.h"
 #include "services/notify/body_template.h"
 #include "services/notify/receiver_names.h"
 
@@ -73,11 +74,15 @@ Result<> load_receiver(const metadata::Record& record, const std::vector<Allowli
   return allowed;
 }
 
-bool is_in_notify(const Node& node, const std::string& name, bool is_below = false) {
-  is_below |= node.key == "notify" || node.key == "write_to";
-  return (is_below && node.text == name) ||
-         std::ranges::any_of(
-             node.children, [&](const Node& child) { return is_in_notify(child, name, is_below); });
+// Rules can have a receiver by default, which their text does not name. Unreadable ones count.
+bool sends_to(const metadata::Records& records, const metadata::Record& sender,
+              const std::string& name) {
+  if (sender.kind != kAlertsKind.name)
+    return std::ranges::contains(schedule_of(sender.body).notify, name);
+  const auto rules = read_rules(sender.body, query_definitions(records, sender.audience));
+  return !rules || std::ranges::any_of(*rules, [&](const alerts::Rule& rule) {
+    return rule.write_to == name || std::ranges::contains(rule.notify, name);
+  });
 }
 
 // A rule that was taken over or deleted still owes messages about what it read before.
@@ -108,22 +113,40 @@ Result<> check_waiting_messages(const Proposal& proposal, const metadata::Record
 Result<> check_receiver_senders(const Proposal& proposal, const metadata::Record& receiver) {
   if (proposal.editor == nullptr || !auth::is_role_audience(receiver.audience)) return {};
   const auth::RoleSet roles = auth::read_roles(proposal.after, read_role);
-  const bool is_default = receiver.name == "alertmanager" || receiver.name == "prometheus";
   for (const std::string_view kind : {kAlertsKind.name, std::string_view("savedsearch")})
     for (const metadata::RecordPtr& sender : proposal.state.records.list(kind)) {
       if (sender->audience != receiver.audience) continue;
       const auto reads =
           auth::rule_reads(sender->audience, auth::decode_ownership(sender->ownership), roles);
       if (!reads || proposal.editor->sees_results(*reads)) continue;
-      const Result<Node> document = parse_document(sender->body);
-      if ((is_default && kind == kAlertsKind.name) ||
-          (document && is_in_notify(*document, receiver.name)))
+      if (sends_to(proposal.state.records, *sender, receiver.name))
         return Error{ErrorCode::kForbidden,
                      fmt::format("receiver '{}' gets results of {} '{}' that your roles hide",
                                  receiver.name, kind, sender->name),
                      "use another name, or ask that definition's author"};
     }
   return check_waiting_messages(proposal, receiver);
+}
+
+// Says what becomes of the rules and reports for which `name` meant a receiver that is deleted.
+void warn_of_senders(const Proposal& proposal, const std::string& name, Effects& effects) {
+  const auto before = all_receivers(proposal.state.records, proposal.config.alerts);
+  const auto after = all_receivers(proposal.after, proposal.config.alerts);
+  for (const std::string_view kind : {kAlertsKind.name, std::string_view("savedsearch")})
+    for (const metadata::RecordPtr& sender : proposal.after.list(kind)) {
+      if (proposal.editor != nullptr && !proposal.editor->sees(sender->audience)) continue;
+      const auto was = notify::find_receiver(before, sender->audience, name);
+      const auto next = notify::find_receiver(after, sender->audience, name);
+      if (!was || (next && (*next)->name == (*was)->name)) continue;
+      if (!sends_to(proposal.after, *sender, name)) continue;
+      const std::string_view team = auth::team_of(sender->audience);
+      effects.warnings.push_back(
+          fmt::format("{} '{}'{}{} uses receiver '{}', and {}", kind, sender->name,
+                      team.empty() ? "" : " of the team ", team, name,
+                      next                       ? "will send to the server's receiver of that name"
+                      : kind == kAlertsKind.name ? "its messages will not be sent"
+                                                 : "its schedule will stop"));
+    }
 }
 
 Result<> check_receiver_change(const Proposal& proposal, const metadata::Record& record,
@@ -172,11 +195,13 @@ Result<Effects> preview_receivers(const Proposal& proposal) {
     return Error{ErrorCode::kConflict,
                  "receivers and allowlists as definitions need feature level 11",
                  "finish the upgrade of all nodes"};
-  // Messages would wait for whoever defines a deleted one again.
-  for (const metadata::RecordPtr& record : proposal.state.records.list(kReceiverKind.name))
-    if (!proposal.after.find(kReceiverKind.name, record->name, record->audience))
-      TRY(check_receiver_senders(proposal, *record));
   Effects effects;
+  for (const metadata::RecordPtr& record : proposal.state.records.list(kReceiverKind.name)) {
+    if (proposal.after.find(kReceiverKind.name, record->name, record->audience)) continue;
+    // Messages would wait for whoever defines a deleted one again.
+    TRY(check_receiver_senders(proposal, *record));
+    warn_of_senders(proposal, record->name, effects);
+  }
   const config::AlertsConfig& configured = proposal.config.alerts;
   const std::vector<Allowlist> lists = stored_allowlists(proposal.after);
   const bool has_new_lists = proposal.after.revision(kAllowlistKind.name) !=
