@@ -212,6 +212,25 @@ def test_an_event_counts_as_scanned_once(server, shell):
         assert "Scanned 500 events | " in shell.piped("query", query).stderr, query
 
 
+def test_saved_shows_times_and_problems_whole(server, shell):
+    node = server.running()[0]
+    shell.environment["LYNXDB_SERVER"] = f"http://{node.host}:{node.http_port}"
+    query = "| inputlookup a_table_that_nobody_has_uploaded | outputlookup copy"
+    assert shell.piped("save", "weekly", query, "--schedule", "0 0 29 2 *").returncode == 0
+    assert shell.piped("saved", "trigger", "weekly").returncode == 0
+
+    def runs():
+        return json.loads(server.request("GET", "/api/v1/queries/weekly")[1])["data"]["runs"]
+
+    await_true("the run", lambda: runs().get("problem"))
+    assert shell.terminal("saved").endswith(
+        "\nweekly\n  next: {next}\n  last: {last}\n  problem: {problem}\n".format(**runs()))
+
+
+def test_help_says_which_alert_actions_take_a_team(shell):
+    assert re.search(r"--team NAME +history, silence, test-receiver:", shell.piped("alerts", "--help").stdout)
+
+
 def test_help_explains_the_language_too(shell):
     text = shell.piped("help", "spotlight").stdout
     assert text.startswith("| spotlight ") and "```" not in text and "compare D" not in text

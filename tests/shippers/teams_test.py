@@ -170,6 +170,36 @@ def check_receivers_and_identities(db):
         ask(db, who, "DELETE", "/definitions/alerts/same")
 
 
+def check_a_team_is_told_what_it_scanned(db):
+    lead, junior, _ = make_teams(db)
+    for index, count in ("pay-scanned", 70), ("unseen", 30):
+        db.post(f"/api/v1/ingest?index={index}", "".join(f"line {n}\n" for n in range(count)))
+    text = "FROM pay-scanned | where len(_raw) = 6 | stats count"
+    for who, events in (None, 70), (lead, 70), (junior, 0):
+        meta = json.loads(db.request("POST", "/api/v1/query", {"q": text}, who)[1])["meta"]
+        assert meta["scanned"] == events and (who is None or meta["stats"]["rows_read"] == 0), meta
+    assert "Scanned 70 events" in lynxdb(db, lead, "query", text)
+    assert "Scanned" not in lynxdb(db, junior, "query", text)
+    assert "(role lead)" in lynxdb(db, lead, "login", "--yes", "--token", lead["Authorization"].split()[1])
+
+
+def check_what_cannot_read_is_refused_or_says_so(db):
+    lead = make_teams(db)[0]
+    report = "--schedule", "0 0 29 2 *", "--notify", "open"
+    refusal = lynxdb(db, lead, "save", "weekly", "_level=error | stats count", *report, code=1)
+    assert "may not read the index 'main'" in refusal and "FROM pay*" in refusal, refusal
+    save(db, lead, "alerts", "lost", status=403, **window_rule("FROM ops | stats count"))
+
+    lynxdb(db, lead, "save", "weekly", "FROM pay | stats count", *report)
+    save(db, lead, "alerts", "lost", **window_rule("FROM pay | stats count"))
+    assert define_role(db, "lead", team="pay", indexes=["elsewhere"], can=["read", "edit", "alert"]) == 200
+    lynxdb(db, lead, "saved", "trigger", "weekly")
+    await_true("the run", lambda: "the search may not read the index 'pay'" in lynxdb(db, lead, "saved"))
+    await_true("the rule", lambda: "the rule may not read the index 'pay'" in json.dumps(rule_of(db, lead, "lost")))
+    for path in "/definitions/alerts/lost", "/definitions/savedsearch/weekly":
+        ask(db, lead, "DELETE", path)
+
+
 def check_stored_texts_never_write_with_other_rights(db):
     reader, alerter = ({"Authorization": "Bearer " + db.create_key(name=scope, scope=scope)}
                        for scope in ("query", "alerts"))
@@ -309,6 +339,7 @@ if __name__ == "__main__":
         settings[f"alerts.receivers.{name}.type"] = "alertmanager" if name == "am" else "webhook"
         settings[f"alerts.receivers.{name}.url"] = f"http://127.0.0.1:{server.server_port}/{name}"
     run([check_teams_own_and_share, check_members_learn_nothing_that_their_roles_hide, check_receivers_and_identities,
+         check_a_team_is_told_what_it_scanned, check_what_cannot_read_is_refused_or_says_so,
          check_stored_texts_never_write_with_other_rights, check_tables_never_steer_a_write_with_other_rights,
          check_a_saved_write_runs_on_the_next_node_at_once, check_revoking_pauses_or_reassigns,
          check_undo_until_an_erasure], keys=True, settings=settings)

@@ -37,7 +37,7 @@ constexpr auto kAlertActions = std::to_array<AlertAction>({
 void declare_alerts_flags(FlagSet& flags, Arguments& arguments) {
   auto& own = arguments.declare<AlertsFlags>();
   flags.value("--group", "NAME", own.group, "list, history, silence: only this group of rules");
-  declare_team_flag(flags, arguments);
+  flags.value("--team", "NAME", arguments.team, "history, silence, test-receiver: whose it is");
   flags.value("--since,-s", "DURATION", arguments.since, "history, test: how far back to look");
   flags.value("--from", "TIME", arguments.from,
               "history, test: start of the time range; silence: when it begins");

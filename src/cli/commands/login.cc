@@ -12,6 +12,7 @@
 #include "cli/remote/server_call.h"
 #include "cli/remote/server_failure.h"
 #include "cli/remote/server_target.h"
+#include "platform/base/json.h"
 #include "platform/client/certificate.h"
 #include "services/auth/person.h"
 
@@ -141,11 +142,14 @@ Result<int> log_in(Session session) {
     login.is_session = auth::is_session(known);
   }
   TRY(logins.save());
-  session.console.note("logged in to " + target.servers.front() +
-                       (auth::is_person(known) ? " as " + known.name + " until " +
-                                                     json_string_member(key, "expires_at")
-                                               : " with the key '" + known.name + "' (scope " +
-                                                     json_string_member(key, "scope") + ")"));
+  std::string rights = "scope " + json_string_member(key, "scope");
+  for (const std::string& role : base::Json(key)["roles"].texts())
+    rights = (rights == "scope none" ? "" : rights + ", ") + "role " + role;
+  const std::string who =
+      auth::is_person(known)
+          ? " as " + known.name + " until " + json_string_member(key, "expires_at")
+          : " with the key '" + known.name + "' (" + rights + ")";
+  session.console.note("logged in to " + target.servers.front() + who);
   return int{kExitOk};
 }
 

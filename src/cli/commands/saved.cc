@@ -1,9 +1,9 @@
 // lynxdb saved, save and run: the searches that a server keeps under names.
 #include <unistd.h>
 
-#include <algorithm>
 #include <optional>
 #include <span>
+#include <utility>
 
 #include "cli/command.h"
 #include "cli/exit_code.h"
@@ -78,19 +78,30 @@ std::string short_search(const std::string& search) {
     out.member(name, json_string_member(search, name));
   for (const char* name : {"team", "author", "shared", "schedule", "tz"})
     if (const auto value = json_member(search, name)) out.name(name).raw(*value);
-  const std::string runs = json_member(search, "runs").value_or("{}");
-  for (const char* name : {"next", "last", "problem"})
-    if (const auto value = json_member(runs, name)) out.name(name).raw(*value);
   return out.finish();
+}
+
+// It goes below the table, whose columns would cut it.
+std::string runs_text(const std::string& search) {
+  const std::string runs = json_member(search, "runs").value_or("{}");
+  std::string text;
+  for (const std::string name : {"next", "last", "problem"})
+    if (const std::string value = json_string_member(runs, name); !value.empty())
+      text += "  " + name + ": " + value + "\n";
+  const std::string title = json_string_member(search, "name") + team_suffix(search);
+  return text.empty() ? "" : visible_text("\n" + title + "\n" + text, "\n");
 }
 
 int list(const Session& session) {
   const ServerReply found = TRY(get_from_server(session, "/api/v1/queries"));
   std::vector<std::string> rows = json_items(found.data, "queries");
   if (rows.empty()) session.console.hint("no saved searches: lynxdb save NAME QUERY");
-  if (session.streams.output_is_terminal && !session.arguments.format)
-    std::ranges::transform(rows, rows.begin(), short_search);
-  return print_rows(session, rows);
+  if (!session.streams.output_is_terminal || session.arguments.format)
+    return print_rows(session, rows);
+  std::string runs;
+  for (std::string& row : rows) runs += runs_text(std::exchange(row, short_search(row)));
+  const int code = print_rows(session, rows);
+  return code == kExitOk ? print_text(session, runs) : code;
 }
 
 int create(const Session& session, const Command& command, Operands words) {
