@@ -136,7 +136,8 @@ def check_patterns_and_definitions(db):
     preview = indexes(db, "set", "web-*", "--retention", "10d", "--dry-run")
     assert events_of(preview["deletions"]) == {"web-a": 2, "web-b": 2}
     assert listed(db)["web-a"]["retention"] == "365d"
-    indexes(db, "set", "web-b", "--retention", "1mon", "--yes")
+    first, again = (indexes(db, "set", "web-b", "--retention", "1mon", "--yes") for _ in range(2))
+    assert "take effect at" not in str(first["warnings"]) and "take effect at" in str(again["warnings"])
     status, answer = db.request("PUT", "/api/v1/definitions/index/web-*", "index: web-*\nretention: 10d\n")
     assert status == 200 and b"2 events of the index web-a" in answer, answer
     assert events_of(indexes(db, "skip-grace", "web-a", "--yes")["deletions"]) == {"web-a": 2}

@@ -229,6 +229,9 @@ Result<Outcome> set_limits(RetentionManager& manager, const ChangeRequest& reque
                             snapshot.visible->segments, request.unflushed, before.enforced,
                             before.configured, after.configured, snapshot.grace_end_ns),
                         std::back_inserter(warnings));
+    // Or repeating a command would seem to say that its first run deletes nothing either.
+    if (before.configured == after.configured && !snapshot.history.holds.empty())
+      warnings.push_back(grace_text(snapshot.history));
     outcome.warnings.insert(outcome.warnings.begin(), warnings.begin(), warnings.end());
     outcome.is_irreversible = promise.is_destructive;
     return outcome;
