@@ -2739,6 +2739,10 @@ paths:
       responses:
         "204":
           description: Revoked.
+          headers:
+            X-LynxDB-Warning:
+              description: One for each node that has not confirmed the change, percent-encoded. Other changes to keys, sessions and tokens have it too.
+              schema: {type: string}
         "404": {$ref: "#/components/responses/NotFound"}
         "409": {$ref: "#/components/responses/Conflict"}
         default: {$ref: "#/components/responses/Error"}

@@ -100,7 +100,8 @@ class RunningServer final : public Server {
     front.set_tracker(track_deliveries(services.shippers));
     front.set_files(config.no_ui ? Front::Files(disabled_page_response)
                                  : std::bind_front(page_response, page_files()));
-    front.set_guard({.admit = std::bind_front(&Gate::admit, &gate_), .audit = Gate::audit});
+    front.set_guard({std::bind_front(&Gate::admit, &gate_), Gate::audit,
+                     std::bind_front(&Gate::defers, &gate_)});
     if (node_.problems != nullptr)
       problem_check_ = node_.problems->add_scoped(std::bind_front(&RunningServer::check, this));
   }

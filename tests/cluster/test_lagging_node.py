@@ -5,6 +5,8 @@ After a change or a successful readiness probe, nothing here waits or retries.
 
 import json
 import signal
+import threading
+import time
 from contextlib import closing
 from urllib.parse import urlsplit
 
@@ -121,6 +123,26 @@ def test_a_frozen_node_is_named_until_it_is_fenced_and_catches_up_before_it_is_r
     frozen.signal(signal.SIGCONT)
     await_true("readiness", frozen.is_ready)
     call(frozen, "GET", "/auth/status", token=key["token"], status=401)
+
+
+@pytest.mark.parametrize("path, body", [("/ingest", [{"sent": "late"}]), ("/query", {"q": "| head 1"})])
+def test_a_resumed_node_refuses_a_key_that_was_revoked_meanwhile(proxied, path, body):
+    proxied.start()
+    leader = proxied.metadata_leader()
+    _, frozen = (node for node in proxied.nodes if node is not leader)
+    key = call(leader, "POST", "/auth/keys", {"name": "brief", "scope": "full"}, status=201)
+    call(frozen, "GET", "/auth/status", token=key["token"])
+
+    frozen.signal(signal.SIGSTOP)
+    await_true("the fence", lambda: any(
+        each["node_id"] == frozen.name and each["state"] == "fenced" for each in leader.status()["nodes"]))
+    call(leader, "DELETE", f"/auth/keys/{key['id']}", status=204)
+    time.sleep(2)  # The shortest pause that a node notices.
+    proxied.delay(frozen)
+    resume = threading.Timer(0.3, frozen.signal, [signal.SIGCONT])  # The request is already waiting then.
+    resume.start()
+    call(frozen, "POST", path, body, token=key["token"], status=401)
+    resume.join()
 
 
 def status_once_ready(node):

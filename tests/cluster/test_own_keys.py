@@ -2,6 +2,7 @@
 
 import json
 import os
+import signal
 import subprocess
 import time
 
@@ -32,6 +33,7 @@ def terminal(db, home):
         done = subprocess.run([db.binary, *map(str, words)], env=environment, input=stdin, capture_output=True,
                               text=True, timeout=120)
         assert done.returncode == code, done.stderr
+        run.stderr = done.stderr
         return done.stdout.strip()
     run("login", stdin=db.headers["Authorization"])
     return run
@@ -73,6 +75,23 @@ def test_a_rotated_key_stays_the_same_key(deploy, tmp_path):
     lynxdb("keys", "revoke", "beat")  # The saved login has followed both rotations.
     assert statuses(db, new) == {401}
     await_true("the audit records", lambda: db.count('FROM _audit | search action=keys target="rotated *"') == 3)
+
+
+def test_a_revocation_names_the_node_that_has_not_confirmed_it(deploy, tmp_path):
+    db = deploy(3, keys=True)
+    lynxdb = terminal(db, tmp_path)
+    key = lynxdb("keys", "create", "beat", "--scope", "ingest")
+    assert "warning" not in lynxdb.stderr
+    leader = db.metadata_leader()
+    frozen = next(node for node in db.nodes if node is not leader)
+    frozen.signal(signal.SIGSTOP)
+    try:
+        lynxdb("keys", "revoke", "beat", "--server", f"http://{leader.host}:{leader.http_port}",
+               "--token", db.headers["Authorization"].split()[1])
+    finally:
+        frozen.signal(signal.SIGCONT)
+    assert f"warning: node {frozen.name} has not confirmed the change" in lynxdb.stderr
+    await_true("the revocation", lambda: statuses(db, key) == {401})
 
 
 def test_a_token_has_no_more_than_its_owner(deploy, tmp_path):

@@ -50,6 +50,9 @@ OrExit<ServerReply> ask_server(const Session& session, std::string_view method,
   if (!response->ok())
     return std::unexpected(
         report_refusal(session.console, client::read_server_error(*response), query));
+  for (const auto& [name, value] : response->headers)
+    if (name == "x-lynxdb-warning")
+      session.console.print("warning: " + base::percent_decode(value));
   const auto data = response->status == 204 ? "{}" : json_member(response->body, "data");
   if (data) return ServerReply{*data, json_member(response->body, "meta").value_or("{}")};
   return std::unexpected(command_error(

@@ -112,6 +112,11 @@ bool is_open_to_auditors(const Route& route) {
                              [&](auto prefix) { return route.pattern.starts_with(prefix); });
 }
 
+// A lost quorum must be diagnosed, so these go by the mode and keys that this node last knew.
+bool is_status(const Route& route) {
+  return route.needs == auth::Permission::kMonitor || route.needs == auth::Permission::kMetrics;
+}
+
 bool admits_nobody(const SignInSetup& setup, const auth::RoleSet& roles) {
   const bool has_sign_in = setup.provider != nullptr || !setup.config.proxy.user_header.empty();
   return has_sign_in && setup.rules.empty() && std::ranges::none_of(roles, [](const auto& entry) {
@@ -264,13 +269,14 @@ void Gate::follow_proxy_groups(const Request& head) {
     });
 }
 
+bool Gate::defers(const Route& route) const {
+  return route.needs != auth::Permission::kNone && !is_status(route) && authority_.is_catching_up();
+}
+
 std::optional<Response> Gate::admit(Request& head, const Route& route) {
   if (route.needs == auth::Permission::kNone) return std::nullopt;
   const bool is_public = route.needs == auth::Permission::kMetrics && has_public_metrics_;
-  // A lost quorum must be diagnosed, so the status goes by the mode that this node last knew.
-  const bool is_status =
-      route.needs == auth::Permission::kMonitor || route.needs == auth::Permission::kMetrics;
-  if (!is_status && !authority_.knows_mode())
+  if (!is_status(route) && !authority_.knows_mode())
     return refusal_response(
         route.refusal, head,
         {.status = 503,

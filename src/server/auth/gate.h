@@ -29,6 +29,8 @@ class Gate {
   void configure(const config::ServerConfig& config, const std::vector<std::string>& urls)
       EXCLUDES(mutex_);
 
+  // Whether a request for this route should be checked only later, with newer keys.
+  bool defers(const Route& route) const;
   // The refusal, if any, of a request whose head was read. Sets its caller unless keys are off or
   // the route is open to all.
   std::optional<Response> admit(Request& head, const Route& route);

@@ -80,6 +80,10 @@ Front::Plan Front::plan(Request& head) const {
       response.close = true;
       return {.answer = std::move(response)};
     }
+    if (guard_.defers && guard_.defers(*match.route)) {
+      const ApiError why = api_error({ErrorCode::kUnavailable, "this node is catching up"});
+      return {.answer = refusal_response(match.route->refusal, head, why), .may_wait = true};
+    }
     std::optional<Response> refusal =
         guard_.admit ? guard_.admit(head, *match.route) : std::nullopt;
     if (tracker_.begin) tracker_.begin(head, match.route);

@@ -39,10 +39,11 @@ class Front {
   HttpCounters& counters() { return counters_; }
 
   // `admit` gives the refusal of a request that must not reach its route; `audit` sees the answer
-  // to each one that was given a caller. Before open().
+  // to each one that was given a caller. While `defers`, requests wait for `admit`. Before open().
   struct Guard {
     std::function<std::optional<Response>(Request&, const Route&)> admit;
     std::function<void(const Request&, const Response&)> audit;
+    std::function<bool(const Route&)> defers{};
   };
   void set_guard(Guard guard) { guard_ = std::move(guard); }
 

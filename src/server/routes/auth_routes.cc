@@ -7,6 +7,7 @@
 
 #include "data/event/json_writer.h"
 #include "platform/base/json.h"
+#include "platform/base/percent_encoding.h"
 #include "server/auth/explain_rights.h"
 #include "server/auth/gate.h"
 #include "server/routes/list_response.h"
@@ -265,7 +266,9 @@ void run_key_change(Api& api, const ExchangePtr& exchange, KeyChange change) {
     Result<Response> response = exchange->cancelled()
                                     ? Error{ErrorCode::kCancelled, "the client disconnected"}
                                     : change(api, exchange->request());
-    if (response && exchange->request().method != Method::kGet) api.barrier.await_nodes();
+    if (response && exchange->request().method != Method::kGet)
+      for (const std::string& warning : api.barrier.await_nodes())
+        response->headers.add("X-LynxDB-Warning", base::percent_encode(warning, " (),;:`"));
     exchange->respond(response ? *std::move(response) : error_response(response.error()));
   });
   if (!is_taken)

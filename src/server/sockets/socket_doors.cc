@@ -50,6 +50,7 @@ Result<Admission> admit_fluent(Gate& gate, const std::string& index, std::string
     return Response{.body = error.code == "AUTH_REQUIRED" ? "the user name is not an API key"
                                                           : error.message};
   };
+  if (gate.defers(route)) return Error{ErrorCode::kUnavailable, "this node is catching up"};
   if (const std::optional<Response> refusal = gate.admit(head, route))
     return Error{ErrorCode::kForbidden, refusal->body};
   Admission admission{.still_holds = gate.watch(head)};

@@ -9,6 +9,10 @@ namespace lynxdb::auth {
 namespace {
 
 constexpr std::chrono::milliseconds kInterval{500};
+// Longer than an attempt to catch up, and no longer than a change waits for this node.
+constexpr std::chrono::seconds kShortestPause{2};
+// A node that has not caught up by then is cut off, and goes on with the keys that it knows.
+constexpr std::chrono::seconds kCatchUpPatience{5};
 constexpr std::size_t kChangeThreads = 2;
 constexpr std::size_t kChangesWaitingMax = 64;
 
@@ -114,11 +118,29 @@ Result<> Authority::follow_groups(std::string_view person, std::span<const std::
   return {};
 }
 
+bool Authority::is_catching_up() const {
+  if (!options_.catch_up) return false;
+  const auto now = options_.clock.monotonic();
+  return (now >= running_until_.load() || now < catches_up_until_.load()) && mode() != Mode::kOff;
+}
+
+bool Authority::note_running() {
+  const base::Clock::Monotonic now = options_.clock.monotonic();
+  const bool was_running = now < running_until_.load();
+  if (!was_running) catches_up_until_ = now + kCatchUpPatience;
+  running_until_ = now + kShortestPause;
+  return was_running;
+}
+
 void Authority::maintain() {
   const base::MutexLock lock(maintaining_);
+  note_running();
   if (has_caught_up_ && mode() == Mode::kOff) return;
   const base::Clock::Monotonic asked = options_.clock.monotonic();
-  if (options_.catch_up && !options_.catch_up()) return;
+  const bool is_current = !options_.catch_up || options_.catch_up();
+  // An answer from before a pause proves nothing.
+  if (note_running() && is_current) catches_up_until_ = base::Clock::Monotonic();
+  if (!is_current) return;
   is_current_until_ = asked + 4 * kInterval;
   has_caught_up_ = true;
   if (mode() == Mode::kOff) return;

@@ -67,6 +67,9 @@ class Authority {
   bool knows_keys() const {
     return !options_.catch_up || options_.clock.monotonic() < is_current_until_.load();
   }
+  // True from a start or a pause of the process until it has caught up, or has tried for seconds.
+  // The cluster does not wait for such a node, so any key that it knows may have been revoked.
+  bool is_catching_up() const;
 
   Keyring& keys() { return keys_; }
   RoleSetPtr roles() const { return roles_.current(); }
@@ -89,6 +92,8 @@ class Authority {
 
  private:
   void maintain() EXCLUDES(maintaining_);
+  // False if the process has been paused since the last call.
+  bool note_running() REQUIRES(maintaining_);
   void make_root_key() REQUIRES(maintaining_);
 
   const Options options_;
@@ -98,6 +103,8 @@ class Authority {
   std::atomic<Mode> configured_{Mode::kOff};
   std::atomic<bool> has_caught_up_{false};
   std::atomic<base::Clock::Monotonic> is_current_until_{};
+  std::atomic<base::Clock::Monotonic> running_until_{};
+  std::atomic<base::Clock::Monotonic> catches_up_until_{};
   std::atomic<bool> is_stopped_{false};
   mutable base::Mutex mutex_;
   GroupRulesPtr group_rules_ GUARDED_BY(mutex_) =
