@@ -25,6 +25,21 @@ namespace {
 // Where a name goes on into a member or an element.
 constexpr std::string_view kPathSeparators = ".[{";
 
+// The fields from which parsers and protocols fill a built-in one, in their usual spellings.
+std::string_view origins_of(std::string_view field) {
+  if (field == event::kHost)
+    return "host.name hostname agent.hostname _HOSTNAME HOST Host Hostname HostName hostName "
+           "HOSTNAME host_name Computer computer ComputerName computerName computer_name nodename "
+           "MachineName machineName machine_name Event.System.Computer System.Computer _sourcehost "
+           "resource.attributes.host.name resource.attributes.k8s.node.name k8s.node.name "
+           "kubernetes.host kubernetes.pod_node_name kubernetes.node.name kubernetes_host "
+           "k8s_node_name pod_node_name node_name";
+  if (field == event::kSource)
+    return "service.name service_name service ddsource app application job tag container "
+           "container_name container.name k8s.container.name kubernetes.container_name";
+  return field == "level" ? "severity severity_text severity_number" : "";
+}
+
 // Such as the log position, by which rows of several nodes are merged.
 bool is_scan_column(std::string_view name) { return name.starts_with('\x01'); }
 
@@ -133,8 +148,13 @@ RowMask without_second_names(const event::EventBatch& batch, const event::Field&
     if (column == nullptr) continue;
     const RowMask shown = without_hidden({name, *column}, hidden, rows, 0);
     rows.filter([&](std::size_t row) {
-      return shown.test(row) || (*column)->is_null(row) || field.column->is_null(row) ||
-             !event::have_same_text((*column)->view(row), field.column->view(row));
+      const event::ValueView first = (*column)->view(row), second = field.column->view(row);
+      if (shown.test(row) || first.is_null() || second.is_null()) return true;
+      if (origins_of(field.name).empty() || second.type() != event::Type::kString)
+        return !event::have_same_text(first, second);
+      // A built-in field may be made from a number or a list, or be put into lower case.
+      return first.type() == event::Type::kString &&
+             !base::equal_ignoring_case(first.as_string(), second.as_string());
     });
   }
   return rows;
@@ -300,20 +320,28 @@ HiddenFields::HiddenFields(std::span<const std::string> patterns) {
                     : effect_by_name(document) != Effect::kNone)
       hit_prefixes_.push_back(prefix);
   }
+  for (const std::string_view field : {event::kHost, event::kSource, std::string_view("level")})
+    if (!first_names(field).empty()) copies_.push_back(field);
 }
 
 std::vector<std::string> HiddenFields::first_names(std::string_view field) const {
   std::vector<std::string> names;
-  if (!has_first_names() || field == event::kTime || field == event::kIndex) return names;
+  if (field == event::kTime || field == event::kIndex) return names;
   std::vector<std::string_view> members = {field};
   while (field.starts_with(event::kLinePrefix)) {
     field.remove_prefix(event::kLinePrefix.size());
     members.push_back(field);
   }
-  if (field == event::kHost) {
-    members.insert(members.end(), event::kHostNames.begin() + 1, event::kHostNames.end());
-    members.emplace_back("_sourcehost");
+  const auto add_origin = [&](const std::string& name) {
+    if (effect_by_name(name) > effect_by_name(field)) names.push_back(name);
+  };
+  for (std::string_view rest = origins_of(field); !rest.empty();) {
+    const std::string name(base::take_until(rest, ' '));
+    add_origin(name);
+    for (const std::string_view prefix : hit_prefixes_) add_origin(std::string(prefix) + name);
   }
+  for (const std::string& name : patterns_)
+    if (field == event::kHost && event::host_rank_of(event::name_in_hit(name))) add_origin(name);
   for (const std::string_view prefix : hit_prefixes_)
     for (const std::string_view member : members)
       if (std::string name = std::string(prefix).append(member);
@@ -361,8 +389,8 @@ bool HiddenFields::may_hide_spelling(std::string_view request) const {
       return glob.matches(prefix) || leads_into(pattern, prefix);
     });
   };
-  return std::ranges::any_of(patterns_, may_hide) ||
-         (has_first_names() && std::ranges::any_of(patterns_, may_hide_member)) ||
+  return std::ranges::any_of(patterns_, may_hide) || std::ranges::any_of(copies_, is_requested) ||
+         (!hit_prefixes_.empty() && std::ranges::any_of(patterns_, may_hide_member)) ||
          std::ranges::any_of(event::kLineHolders, is_requested) ||
          std::ranges::any_of(event::kExportedLines, is_requested) || is_requested(event::kRaw) ||
          is_requested(event::kAttachedValues) || is_requested(event::kLabelNames);

@@ -35,10 +35,11 @@ class HiddenFields {
   bool empty() const { return patterns_.empty(); }
   // On a stored column. `_raw` and the columns that describe it count as hidden, unless empty().
   Effect effect_on(std::string_view field) const;
-  // A search hit's member `attributes.ssn` is also stored as `ssn`. Returns the longer names of
-  // `field` that may be hidden. hide_fields() needs their columns in the batch.
+  // A search hit's member `attributes.ssn` is also stored as `ssn`, and `hostname` as `host`.
+  // Returns such names of `field` that may be hidden. hide_fields() needs their columns in the
+  // batch.
   std::vector<std::string> first_names(std::string_view field) const;
-  bool has_first_names() const { return !hit_prefixes_.empty(); }
+  bool has_first_names() const { return !hit_prefixes_.empty() || !copies_.empty(); }
 
  private:
   Effect effect_by_name(std::string_view field) const;
@@ -47,6 +48,7 @@ class HiddenFields {
   std::vector<std::string> patterns_;
   std::vector<WildcardPattern> globs_;
   std::vector<std::string_view> hit_prefixes_;  // Those below which something is hidden.
+  std::vector<std::string_view> copies_;        // The built-in fields that have first_names().
 };
 
 // Some rows of a batch, and what is hidden in them.

@@ -73,6 +73,27 @@ TEST(HiddenColumns, IncludeTheCopiesOfOverriddenValues) {
     EXPECT_EQ(hidden.effect_on(other), HiddenFields::Effect::kNone) << other;
 }
 
+TEST(HiddenColumns, IncludeABuiltInFieldWhereItIsACopy) {
+  const auto shows = [](const char* pattern, const char* field, const char* row) {
+    const HiddenFields hidden(std::vector<std::string>{pattern});
+    const std::vector<VisibleRows> parts = {{RowMask(1, true), &hidden}};
+    return hide_fields(testing::batch_of_json({row}), parts, false).find(field) != nullptr;
+  };
+  EXPECT_FALSE(shows("hostname", "host", R"({"hostname":"h","host":"h"})"));
+  EXPECT_FALSE(shows("hostname", "host", R"({"hostname":["h"],"host":"h"})"));
+  EXPECT_FALSE(shows("Comp*", "host", R"({"Computer":"h","host":"h"})"));
+  EXPECT_FALSE(shows("MACHINE-name", "host", R"({"MACHINE-name":"h","host":"h"})"));
+  EXPECT_FALSE(shows("kubernetes", "host", R"({"kubernetes.host":"h","host":"h"})"));
+  EXPECT_FALSE(shows("service.name", "_source", R"({"service.name":"s","_source":"s"})"));
+  EXPECT_FALSE(shows("severity_text", "level", R"({"severity_text":"WARN","level":"warn"})"));
+  EXPECT_FALSE(shows("severity", "level", R"({"severity":3,"level":"err"})"));
+  EXPECT_TRUE(shows("hostname", "host", R"({"hostname":"other","host":"h"})"));
+  EXPECT_TRUE(shows("hostname", "host", R"({"host":"h"})"));
+  EXPECT_TRUE(shows("severity", "level", R"({"severity":"high","level":"info"})"));
+  EXPECT_TRUE(shows("card", "host", R"({"card":"h","host":"h"})"));
+  EXPECT_FALSE(HiddenFields(std::vector<std::string>{"card"}).has_first_names());
+}
+
 TEST(HiddenColumns, IncludeTheLinesFromWhichAHiddenFieldIsParsed) {
   const HiddenFields hidden(std::vector<std::string>{"card", "client_ip"});
   EXPECT_EQ(hidden.effect_on("line.card"), HiddenFields::Effect::kAll);
