@@ -556,7 +556,7 @@ paths:
       tags: [Jobs]
       operationId: getJob
       summary: Get a job's progress and result
-      description: Requires the `query` scope.
+      description: Requires the `query` scope. Returns 403 if the caller can no longer read all that they could when the job started.
       parameters:
         - $ref: "#/components/parameters/limit"
         - $ref: "#/components/parameters/offset"

@@ -66,5 +66,29 @@ TEST_F(BoundKey, CannotWriteElsewhereByWhatItsEventsSay) {
               ::testing::HasSubstr("\"total_events\":10,"));
 }
 
+class RoleHolder : public testing::KeysTest {
+ protected:
+  void define(const std::string& limits) {
+    const std::string role = R"({"role":"r","can":["read"],)" + limits + "}";
+    ASSERT_EQ(call(root_, "PUT", "/api/v1/definitions/role/r", role).status, 200);
+  }
+};
+
+TEST_F(RoleHolder, ReadsAJobOnlyWhileTheRoleShowsAsMuch) {
+  define(R"("indexes":["main","web"])");
+  const std::string key = make_key("k", R"("roles":["r"])");
+  const std::string job =
+      "/api/v1/query/jobs/" +
+      member(call(key, "POST", "/api/v1/query", R"({"q":"*","wait":0})"), "job_id");
+  EXPECT_THAT(call(key, "GET", job).body, ::testing::StartsWith(R"({"data":{"type":"job",)"));
+  for (const char* narrower : {R"("indexes":["web"])", R"("where":"a=1")", R"("hide":["card"])"}) {
+    define(narrower);
+    EXPECT_EQ(call(key, "GET", job).status, 403) << narrower;
+    EXPECT_EQ(call(root_, "GET", job).status, 200);
+  }
+  define(R"("indexes":["main","web*"])");
+  EXPECT_EQ(call(key, "GET", job).status, 200);
+}
+
 }  // namespace
 }  // namespace lynxdb::server

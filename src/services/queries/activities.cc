@@ -190,12 +190,4 @@ Result<ActivityLines> Activities::answer(const ListSlowQueries& message) {
   return lines;
 }
 
-Result<ActivityLines> Activities::answer(const GetActivity& message) {
-  return find(message, false);
-}
-
-Result<ActivityLines> Activities::answer(const CancelActivity& message) {
-  return find({message.viewer, message.id}, true);
-}
-
 }  // namespace lynxdb::queries

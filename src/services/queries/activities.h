@@ -90,8 +90,10 @@ class Activities {
   Result<ActivityLines> answer(const ListRunning& message);
   Result<ActivityLines> answer(const ListJobs& message);
   Result<ActivityLines> answer(const ListSlowQueries& message) EXCLUDES(mutex_);
-  Result<ActivityLines> answer(const GetActivity& message);
-  Result<ActivityLines> answer(const CancelActivity& message);
+  Result<ActivityLines> answer(const GetActivity& message) { return find(message, false); }
+  Result<ActivityLines> answer(const CancelActivity& job) {
+    return find({job.viewer, job.id}, true);
+  }
 
   const base::Clock& clock_;
   const messages::Messenger& messenger_;

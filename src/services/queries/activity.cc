@@ -10,7 +10,9 @@
 #include "platform/base/hash.h"
 #include "platform/base/random_id.h"
 #include "platform/base/wildcard.h"
+#include "services/auth/access.h"
 #include "services/auth/caller.h"
+#include "services/auth/reads.h"
 #include "services/auth/tenant.h"
 #include "services/auth/token.h"
 
@@ -42,6 +44,7 @@ Activity::Activity(About about, const Client& client, std::string node, const ba
   key_id_ = client.caller->key()->id;
   key_name_ = client.caller->key()->name;
   hides_sizes_ = client.caller->is_filtered();
+  if (is_job()) reads_ = auth::encode_reads(auth::Access(client.caller).grants);
 }
 
 void Activity::on_cancel(std::function<void()> action) {
@@ -207,6 +210,11 @@ Result<std::string> Activity::json(std::int64_t ttl_ns, std::uint64_t offset,
                                    std::uint64_t limit) const {
   constexpr std::size_t kListedTextBytes = 4096;
   event::JsonObject out;
+  if (limit > 0 && !reads_.empty()) {
+    const base::MutexLock lock(mutex_);
+    out.member("reads", reads_)
+        .member("reads_audit", read_patterns_.contains(std::string(auth::kAuditIndex)));
+  }
   out.member("type", about_.kind).member("id", id_);
   if (is_job()) out.member("job_id", id_);
   out.member(

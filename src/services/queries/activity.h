@@ -80,6 +80,7 @@ class Activity {
   std::optional<std::int64_t> ended_ns() const EXCLUDES(mutex_);
   std::size_t kept_bytes() const EXCLUDES(mutex_);
   // With these rows of its result, unless `limit` is 0. Errors: kOutOfBudget, they are too large.
+  // The rights that those rows need come before `type` (docs/formats/live.md).
   Result<std::string> json(std::int64_t ttl_ns, std::uint64_t offset = 0,
                            std::uint64_t limit = 0) const EXCLUDES(mutex_);
 
@@ -102,6 +103,7 @@ class Activity {
   const std::string tenant_;
   std::string key_id_;
   std::string key_name_;
+  std::string reads_;         // Of a job with a key: what its caller could read (auth/reads.h).
   bool hides_sizes_ = false;  // They would count the events of others.
   const base::Clock& clock_;
   const std::int64_t created_ns_;
