@@ -37,11 +37,10 @@ ApiError missing_key(const Request& head) {
       .suggestion = "send it in the header `Authorization: Bearer KEY`, or run lynxdb login"};
 }
 
-ApiError invalid_key(std::string message) {
-  return {.status = 401,
-          .code = "INVALID_TOKEN",
-          .message = std::move(message),
-          .suggestion = "anyone with a root key can create a new one with lynxdb keys create"};
+ApiError invalid_key(const char* message,
+                     const char* suggestion =
+                         "anyone with a root key can create a new one with lynxdb keys create") {
+  return {.status = 401, .code = "INVALID_TOKEN", .message = message, .suggestion = suggestion};
 }
 
 // Some clients send a password only when they are asked for it. A browser is never asked: it would
@@ -212,11 +211,13 @@ std::optional<ApiError> Gate::check_key(const metadata::ApiKey* key) {
   if (key == nullptr) return invalid_key("the API key is unknown");
   const std::int64_t now_ns = authority_.clock().wall_ns();
   if (auth::is_person(*key) && (key->is_revoked() || key->has_expired(now_ns)))
-    return ApiError{.status = 401,
-                    .code = "INVALID_TOKEN",
-                    .message = auth::is_session(*key) ? "the session has ended"
-                                                      : "the token has expired or was revoked",
-                    .suggestion = "sign in again, in a terminal with lynxdb login"};
+    return invalid_key(
+        auth::is_session(*key) ? "the session has ended" : "the token has expired or was revoked",
+        "sign in again, in a terminal with lynxdb login");
+  // Personal tokens are also made behind a proxy.
+  if (const auto ways = auth::is_person(*key) ? people_->setup() : nullptr; ways && !ways->provider)
+    if (auth::is_session(*key) || ways->config.proxy.user_header.empty())
+      return invalid_key("this node has no settings for that sign-in", "use an API key");
   if (key->is_revoked()) return invalid_key("the API key was revoked");
   if (key->has_expired(now_ns)) {
     ApiError expired = invalid_key("the API key has expired");

@@ -15,6 +15,8 @@ class PeopleTest : public testing::KeysTest {
 
   int status_of(const std::string& headers) { return ask_get("/api/v1/indexes", headers).status; }
   auth::IssuedKey session_of(const std::string& name, metadata::KeyScope scope) {
+    sign_in_.oidc.issuer = "http://127.0.0.1:" + std::to_string(server().port());  // Answers 404.
+    reload();
     return auth::Keyring(*metadata_, clock_)
         .open_session({.name = name, .scope = scope}, std::chrono::hours(1))
         .value();
@@ -82,6 +84,22 @@ TEST_F(PeopleTest, ASessionEndsBySignOutByAnAdminOrByTime) {
   clock_.advance(std::chrono::hours(1));
   EXPECT_THAT(call(admin.token, "GET", "/api/v1/indexes").body, has("the session has ended"));
   EXPECT_THAT(call(root_, "GET", "/api/v1/auth/sessions").body, has(R"("sessions":[])"));
+}
+
+TEST_F(PeopleTest, SessionsAndTokensEndWithTheSettingsForSigningIn) {
+  const std::string token =
+      member(ask_post("/api/v1/auth/tokens", R"({"description":"d"})", bo_), "token");
+  const std::string session = session_of("ana", metadata::KeyScope::kQuery).token;
+  const auto statuses = [&] {
+    reload();
+    return std::vector{status_of(bearer(session)), status_of(bearer(token)),
+                       status_of(bearer(root_))};
+  };
+  EXPECT_THAT(statuses(), ::testing::ElementsAre(200, 200, 200));
+  sign_in_.oidc = {};
+  EXPECT_THAT(statuses(), ::testing::ElementsAre(401, 200, 200));
+  sign_in_.proxy = {};
+  EXPECT_THAT(statuses(), ::testing::ElementsAre(401, 401, 200));
 }
 
 TEST_F(PeopleTest, SigningAPersonOutPausesTheirRulesEvenWithoutASession) {
