@@ -90,5 +90,17 @@ TEST_F(RoleHolder, ReadsAJobOnlyWhileTheRoleShowsAsMuch) {
   EXPECT_EQ(call(key, "GET", job).status, 200);
 }
 
+TEST_F(BoundKey, IsToldWhenAnotherKeyHasUsedItsBatchId) {
+  const auto send = [this](const std::string& key, const char* body) {
+    return call(key, "POST", "/api/v1/ingest?index=web&source=a.b", body,
+                "Idempotency-Key: batch-1\r\n")
+        .status;
+  };
+  EXPECT_EQ(send(root_, R"({"sent":1})"), 200);
+  EXPECT_EQ(send(key_, R"({"sent":2})"), 422);
+  EXPECT_EQ(send(key_, R"({"sent":1})"), 200);
+  EXPECT_EQ(query_with(root_, "FROM web | search sent=* | table sent").body, "{\"sent\":1}\n");
+}
+
 }  // namespace
 }  // namespace lynxdb::server
