@@ -1,5 +1,6 @@
 #include "query/engine/restricted_scan.h"
 
+#include <absl/strings/str_replace.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -28,6 +29,7 @@
 #include "query/expression/nodes/computed_fields.h"
 #include "query/groups/remote_groups.h"
 #include "query/spl2/printer.h"
+#include "query/spl2/printing/name_printer.h"
 
 namespace lynxdb::query {
 namespace {
@@ -89,13 +91,31 @@ void add_presence_tests(const spl2::SearchExpr& expr, bool wanted, std::set<std:
                                               .values = {{.pieces = {"", ""}, .text = "*"}}}));
 }
 
+// `Team-A` and `team-a` are two of Loki's tenants, but a search ignores case.
+Result<spl2::SearchPtr> with_exact_tenants(spl2::SearchExpr exact) {
+  for (spl2::SearchPtr& arg : exact.args) arg = TRY(with_exact_tenants(*arg));
+  const bool is_equality = exact.kind == spl2::SearchKind::kIn || exact.op == spl2::Op::kEq;
+  if (exact.field == "tenant" && is_equality && !exact.negated) {
+    std::vector<std::string> choices;
+    for (spl2::SearchPattern& value : exact.values) {
+      for (std::string& piece : value.pieces)
+        absl::StrReplaceAll({{R"(\E)", R"(\E\\E\Q)"}}, &piece);
+      choices.push_back(fmt::format(R"(\Q{}\E)", fmt::join(value.pieces, R"(\E.*\Q)")));
+    }
+    const std::string regex = fmt::format(R"((?s)\A(?:{})\z)", fmt::join(choices, "|"));
+    exact = search_in(TRY(read_row_filter("tenant=~" + spl2::in_quotes(regex))));
+  }
+  return spl2::SearchPtr(std::make_shared<spl2::SearchExpr>(std::move(exact)));
+}
+
 Result<std::vector<ScanGrant>> failing_closed(std::span<const ScanGrant> given) {
   std::vector<ScanGrant> grants(given.begin(), given.end());
   for (ScanGrant& grant : grants) {
     if (grant.search.empty()) continue;
     spl2::Command filter = TRY(read_row_filter(grant.search));
+    const spl2::SearchPtr exact = TRY(with_exact_tenants(search_in(filter)));
     // A line can choose its computed fields, and the role may be older than they are.
-    if (const std::string own = spl2::to_text(*with_own_fields(search_in(filter)));
+    if (const std::string own = spl2::to_text(*with_own_fields(*exact));
         own != spl2::to_text(search_in(filter))) {
       grant.search = fmt::format("({}) AND ({})", grant.search, own);
       filter = TRY(read_row_filter(grant.search));

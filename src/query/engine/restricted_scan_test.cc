@@ -80,5 +80,27 @@ TEST(RestrictedScan, DoesNotTrustTheAbsenceOfAFieldInATruncatedEvent) {
   EXPECT_EQ(shown("NOT ns=*"), "b");
 }
 
+TEST(RestrictedScan, TellsTenantsApartByCase) {
+  const auto open = [](const ScanRequest& /*request*/) -> Result<SourcePtr> {
+    return SourcePtr(std::make_unique<testing::BatchSource>(std::vector{
+        testing::batch_of_json({R"({"n":"a","tenant":"t.a"})", R"({"n":"b","tenant":"T.A"})",
+                                R"({"n":"c","tenant":"t-a"})", R"({"n":"d"})"})}));
+  };
+  const auto shown = [&](const char* search) {
+    const std::vector<ScanGrant> grants = {{.search = search}};
+    const event::EventBatch rows =
+        open_restricted(grants, {}, 0, open).value()->next().value().value();
+    std::string names;
+    for (std::size_t row = 0; row < rows.rows(); ++row)
+      names += (*rows.find("n"))->view(row).as_string();
+    return names;
+  };
+  EXPECT_EQ(shown("tenant=t.a"), "a");
+  EXPECT_EQ(shown("tenant IN (T.A, t-a)"), "bc");
+  EXPECT_EQ(shown("tenant=t*"), "ac");
+  EXPECT_EQ(shown("tenant=t.a OR n=D"), "ad");
+  EXPECT_EQ(shown("NOT tenant=t.a"), "cd");
+}
+
 }  // namespace
 }  // namespace lynxdb::query
