@@ -255,11 +255,6 @@ void list_refusals(Api& api, const ExchangePtr& exchange) {
 
 }  // namespace
 
-Response keys_are_off() {
-  return error_response(Error{ErrorCode::kNotFound, "this server does not use keys",
-                              "start it with --auth, or set auth.enabled"});
-}
-
 void run_key_change(Api& api, const ExchangePtr& exchange, KeyChange change) {
   const bool is_taken = api.gate.authority().submit([&api, exchange, change] {
     // Nobody would ever see the new key of a client that has left.
@@ -276,24 +271,28 @@ void run_key_change(Api& api, const ExchangePtr& exchange, KeyChange change) {
         error_response(Error{ErrorCode::kUnavailable, "too many key changes are pending"}));
 }
 
+void AuthRouteAdder::operator()(Method method, const std::string& path, auth::Permission needs,
+                                void (*handle)(Api&, const ExchangePtr&),
+                                std::vector<std::string_view> parameters) const {
+  const auto handler = [&all = api, needs, handle](const ExchangePtr& exchange) {
+    if (needs == auth::Permission::kNone || exchange->request().caller)
+      return handle(all, exchange);
+    exchange->respond(error_response(Error{ErrorCode::kNotFound, "this server does not use keys",
+                                           "start it with --auth, or set auth.enabled"}));
+  };
+  const bool has_body = method == Method::kPost || method == Method::kPut;
+  router.add({.method = method,
+              .pattern = "/api/v1/auth" + path,
+              .needs = needs,
+              .handler = handler,
+              .body_bytes_max = has_body ? body_bytes_max : 0,
+              .cancellable = method != Method::kDelete,
+              .parameters = std::move(parameters)});
+}
+
 void add_auth_routes(Router& router, Api& api) {
   using enum auth::Permission;
-  const auto add = [&](Method method, const std::string& path, auth::Permission needs,
-                       void (*handle)(Api&, const ExchangePtr&),
-                       std::vector<std::string_view> parameters = {}) {
-    const auto with_keys_on = [&api, handle](const ExchangePtr& exchange) {
-      if (exchange->request().caller != nullptr) return handle(api, exchange);
-      exchange->respond(keys_are_off());
-    };
-    router.add(
-        {.method = method,
-         .pattern = "/api/v1/auth" + path,
-         .needs = needs,
-         .handler = with_keys_on,
-         .body_bytes_max = method == Method::kPost || method == Method::kPut ? kSmallBodyBytes : 0,
-         .cancellable = method != Method::kDelete,
-         .parameters = std::move(parameters)});
-  };
+  const AuthRouteAdder add{router, api, kSmallBodyBytes};
   add(Method::kPost, "/keys", kKeys, change_keys<create_key>);
   add(Method::kGet, "/keys", kKeys, list_keys, {"all", "limit", "offset"});
   add(Method::kDelete, "/keys/{id}", kKeys, change_keys<revoke_key>, {"reassign"});

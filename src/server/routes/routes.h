@@ -165,8 +165,15 @@ void answer_query(Api& api, const ExchangePtr& exchange, const QueryRequest& req
 // The answer to a request that is wrong in itself: kParse is about its JSON.
 Response request_failure(const Error& error);
 
-// The answer of a route about keys while the server uses none.
-Response keys_are_off();
+// Adds routes below /api/v1/auth. Those that need a key answer 404 while the server uses none.
+struct AuthRouteAdder {
+  Router& router;
+  Api& api;
+  std::size_t body_bytes_max;
+  void operator()(Method method, const std::string& path, auth::Permission needs,
+                  void (*handle)(Api&, const ExchangePtr&),
+                  std::vector<std::string_view> parameters = {}) const;
+};
 // Runs a change of keys where it may block, and answers once every node knows of it.
 using KeyChange = Result<Response> (*)(Api&, const Request&);
 void run_key_change(Api& api, const ExchangePtr& exchange, KeyChange change);

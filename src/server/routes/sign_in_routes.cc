@@ -291,21 +291,7 @@ Result<Response> revoke_token(Api& api, const Request& request) {
 
 void add_sign_in_routes(Router& router, Api& api) {
   using enum auth::Permission;
-  const auto add = [&](Method method, const std::string& path, auth::Permission needs,
-                       void (*handle)(Api&, const ExchangePtr&),
-                       std::vector<std::string_view> parameters = {}) {
-    const auto handler = [&api, needs, handle](const ExchangePtr& exchange) {
-      if (needs == kNone || exchange->request().caller != nullptr) return handle(api, exchange);
-      exchange->respond(keys_are_off());
-    };
-    router.add({.method = method,
-                .pattern = "/api/v1/auth" + path,
-                .needs = needs,
-                .handler = handler,
-                .body_bytes_max = method == Method::kPost ? kArrivalBytesMax : 0,
-                .cancellable = method != Method::kDelete,
-                .parameters = std::move(parameters)});
-  };
+  const AuthRouteAdder add{router, api, kArrivalBytesMax};
   add(Method::kGet, "/sign-in", kNone, show_ways_in);
   add(Method::kPost, "/sign-in", kNone, with_provider<begin_sign_in>);
   add(Method::kPost, "/session", kNone, with_provider<finish_sign_in>);
