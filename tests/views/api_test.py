@@ -199,6 +199,18 @@ def check_rights(db):
         call(db, "POST", "views?dry_run=true", {"name": "mv_own", "q": query}, headers, 403)
         ask(db, "| dropview mv_web", headers, 403)
 
+    def scanned(text, headers=None):
+        return json.loads(db.request("POST", "/api/v1/query", {"q": text}, headers)[1])["meta"]["scanned"]
+
+    # A view reads the recent events of its index, of which a restricted key must learn no count.
+    call(db, "PATCH", "views/mv_web", {"shared": True})
+    db.post("/api/v1/ingest?index=web", {"user": "d"})
+    assert scanned("FROM web", callers["bound"]) == 7
+    for text in "FROM mv_web", "| makeresults | append [FROM mv_web]":
+        assert scanned(text) > 0, text
+        for name, headers in callers.items():
+            assert scanned(text, headers) == 0, (name, text)
+
 
 def check_dashboards_and_alerts(db):
     create(db, "mv_shop", fill(db, "shop"))
