@@ -157,15 +157,21 @@ suite("ways on with keys", startNodeWithKeys, (self) => {
       // The first request for the key's permissions fails, so the page has to retry.
       await me.page.route("**/auth/status", (route) => route.fulfill({ body: "{" }), { times: 1 });
       await signIn((await self.server.call("auth/keys", { name: "ana", scope: "query" })).token);
-      await me.page.getByRole("region", { name: "Nodes" }).waitFor();
-      await becomes(() => me.button(/Drain|Rebalance/).count(), 0);
-      await me.page.getByRole("link", { name: "Search", exact: true }).click();
+      const nodes = me.page.getByRole("region", { name: "Nodes" });
+      const open = (name: string) => me.page.getByRole("link", { name, exact: true }).click();
+      await nodes.waitFor();
+      await open("Search");
+      // It appears once the key's rights are known. Until then, no key is offered anything.
       await me.button("Add to dashboard").waitFor();
       assert.equal(await me.button("Alert on this").count(), 0);
+      await open("Cluster");
+      await nodes.getByText("only", { exact: true }).first().waitFor();
+      assert.equal(await me.button(/Drain|Rebalance/).count(), 0);
+      await open("Search");
       await me.click("Sign out");
       await signIn(self.server.key);
       await me.button("Alert on this").waitFor();
-      await me.page.getByRole("link", { name: "Cluster", exact: true }).click();
+      await open("Cluster");
       await me.button("Drain only").waitFor();
     },
     { address: "#page=cluster" },
