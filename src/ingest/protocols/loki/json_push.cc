@@ -2,6 +2,7 @@
 #include <array>
 #include <limits>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "data/input/json_members.h"
@@ -47,14 +48,19 @@ std::string metadata_members(std::string_view object) {
   return members;
 }
 
+// Clients write "no metadata" in all these ways.
+bool holds_nothing(std::string_view json) {
+  return json.empty() || json == "null" || json == "{}" || json == "[]" || json == R"("")";
+}
+
 // The readers below take one value of valid JSON from `in`. A push is five levels deep, so cutting
 // out each level before reading it would scan every line five times.
 
-void read_members(event::JsonReader& in, const auto& read_value) {
+void read_members(event::JsonReader& in, event::Arena& arena, const auto& read_value) {
   if (!in.take('{')) return (void)in.skip_value();
   event::JsonString name;
   for (; in.read_name(name); in.take(',')) {
-    read_value(name.raw);
+    read_value(event::unescaped(name, arena));
     in.skip_spaces();
   }
   in.take('}');
@@ -73,39 +79,50 @@ void read_json_entry(event::JsonReader& in, StreamWriter& writer, event::Arena& 
   std::array<std::string_view, 3> parts;
   std::optional<event::JsonString> line;
   std::size_t place = 0;
+  bool has_more = false;
   read_elements(in, [&] {
     if (place == 1 && in.peek() == '"')
       in.read_string(line.emplace());
     else if (const std::string_view part = input::take_value(in); place < parts.size())
       parts[place] = part;
+    else if (!holds_nothing(event::compacted(part, arena)))
+      has_more = true;
     ++place;
   });
   if (!line) return writer.refuse("it is not a list of a time and a string");
-  writer.add(time_of_json(parts[0]), event::unescaped(*line, arena),
-             metadata_members(event::compacted(parts[2], arena)));
+  if (has_more) return writer.refuse("it has more than a time, a line and metadata");
+  const std::string_view metadata = event::compacted(parts[2], arena);
+  if (!holds_nothing(metadata) && !metadata.starts_with('{'))
+    return writer.refuse(R"(its metadata is not an object, such as {"trace_id":"7"})");
+  writer.add(time_of_json(parts[0]), event::unescaped(*line, arena), metadata_members(metadata));
 }
 
-// False when it has no list of entries.
-bool read_json_stream(event::JsonReader& in, StreamWriter& writer, event::Arena& arena) {
+// Gives what is wrong with the stream as a whole, or "".
+std::string_view read_json_stream(event::JsonReader& in, StreamWriter& writer,
+                                  event::Arena& arena) {
+  constexpr std::string_view kNoEntries = "has no list of values";
   std::string_view labels;
-  const auto read_entries = [&](event::JsonReader& entries) {
-    begin_json_stream(event::compacted(labels, arena), writer, arena);
-    return read_elements(entries, [&] { read_json_entry(entries, writer, arena); });
-  };
+  std::string_view fault;
   bool has_entries = false;
+  const auto read_entries = [&](event::JsonReader& entries) {
+    has_entries = true;
+    begin_json_stream(labels, writer, arena);
+    if (!read_elements(entries, [&] { read_json_entry(entries, writer, arena); }))
+      fault = kNoEntries;
+  };
   std::string_view before_labels;
-  read_members(in, [&](std::string_view name) {
-    if (name == "values" && !labels.empty()) {
-      has_entries = read_entries(in);
-      return;
-    }
+  read_members(in, arena, [&](std::string_view name) {
+    if (name == "values" && !labels.empty()) return read_entries(in);
     const std::string_view value = input::take_value(in);
-    if (name == "stream") labels = value;
-    if (name == "values") before_labels = value;
+    if (name == "values" && !std::exchange(before_labels, value).empty())
+      fault = R"(has "values" twice)";
+    if (name != "stream") return;
+    const std::string_view given = event::compacted(value, arena);
+    if (!labels.empty() && given != labels) fault = R"(has "stream" twice, with different labels)";
+    labels = given;
   });
-  if (before_labels.empty()) return has_entries;
-  event::JsonReader entries(before_labels);
-  return read_entries(entries);
+  if (event::JsonReader entries(before_labels); !before_labels.empty()) read_entries(entries);
+  return has_entries ? fault : kNoEntries;
 }
 
 }  // namespace
@@ -117,19 +134,22 @@ Result<> read_json_push(std::string_view body, StreamWriter& writer) {
   event::JsonReader in(*request);
   bool is_empty = true;
   bool has_streams = false;
+  bool are_lists = true;
   std::size_t number = 0;
-  bool is_read = true;
-  read_members(in, [&](std::string_view name) {
+  std::string fault;
+  read_members(in, arena, [&](std::string_view name) {
     is_empty = false;
     if (name != "streams") return (void)in.skip_value();
-    has_streams = read_elements(in, [&] {
-      if (!is_read) return (void)in.skip_value();
+    has_streams = true;
+    are_lists &= read_elements(in, [&] {
+      if (!fault.empty()) return (void)in.skip_value();
       ++number;
-      is_read = read_json_stream(in, writer, arena);
+      fault = read_json_stream(in, writer, arena);
     });
   });
-  if (!is_empty && !has_streams) return not_a_push("the request has no list of streams");
-  if (!is_read) return not_a_push("stream " + std::to_string(number) + " has no list of values");
+  if (!is_empty && !(has_streams && are_lists))
+    return not_a_push("the request has no list of streams");
+  if (!fault.empty()) return not_a_push("stream " + std::to_string(number) + " " + fault);
   return {};
 }
 

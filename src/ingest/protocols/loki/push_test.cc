@@ -65,12 +65,57 @@ TEST(LokiJsonPush, IsReadAlikeWithSpacesAndInAnyOrder) {
   ASSERT_GE(expected.size(), 2U);
   EXPECT_EQ(events(R"( { "other" : [ { } ] , "streams" : [ { "stream" : { "job" : "web" ,
                        "ports" : [ 80 , 443 ] } , "more" : { } , "values" : [ [ "1772618400000000001"
-                       , "a \"b\"" , { "n" : [ 1 , 2 ] } , 4 ] , [ ] , 5 , [ "0" , "c" ] ] } ,
+                       , "a \"b\"" , { "n" : [ 1 , 2 ] } , null ] , [ ] , 5 , [ "0" , "c" ] ] } ,
                        { "stream" : { "job" : "idle" } , "values" : null } ] } )"),
             expected);
   EXPECT_THAT(events(R"({"streams":[{"stream":{"a":"b"},"values":[]},7]})"),
               ElementsAre(ElementsAre("error: stream 2 has no list of values")));
   EXPECT_TRUE(events("{ }").empty());
+}
+
+std::vector<std::vector<std::string>> events_of_entries(const std::string& entries) {
+  return events(R"({"streams":[{"stream":{"job":"j"},"values":[)" + entries + "]}]}");
+}
+
+TEST(LokiJsonPush, RefusesAnEntryOfWhichAPartWouldBeLost) {
+  for (const auto& [rest, why] : {std::pair(R"([{"name":"k","value":"v"}])", "its metadata"),
+                                  {R"("x")", "its metadata"},
+                                  {"0", "its metadata"},
+                                  {R"({},"x")", "more than a time"},
+                                  {R"(null,{"k":"v"},null)", "more than a time"}})
+    EXPECT_THAT(events_of_entries(std::string(R"(["1","b",)") + rest + R"(],["1","ok"])"),
+                ElementsAre(ElementsAre(HasSubstr(why)), Contains("_raw=ok")))
+        << rest;
+}
+
+TEST(LokiJsonPush, TakesEveryWayToSayThatThereIsNoMetadata) {
+  const auto expected = events_of_entries(R"(["1","b"])");
+  ASSERT_THAT(expected, ElementsAre(Contains("_raw=b")));
+  for (const std::string rest : {"null", "{}", "[]", "[ ]", R"("")", "{ },null,[ ]"})
+    EXPECT_EQ(events_of_entries(R"(["1","b",)" + rest + "]"), expected) << rest;
+}
+
+TEST(LokiJsonPush, LosesNoMemberThatIsGivenTwice) {
+  const auto of_stream = [](const std::string& members) {
+    return events(R"({"streams":[{)" + members + "}]}");
+  };
+  const std::string a = R"("stream":{"job":"a"})";
+  const std::string b = R"("stream":{"job":"b"})";
+  const std::string values = R"("values":[["1","x"]])";
+  for (const std::string& members :
+       {a + "," + values + "," + b, a + "," + b + "," + values, values + "," + values + "," + a,
+        a + R"(,"values":"x",)" + values})
+    EXPECT_THAT(of_stream(members), ElementsAre(ElementsAre(StartsWith("error: stream 1 has "))))
+        << members;
+  EXPECT_THAT(of_stream(values + "," + a + "," + values + "," + a),
+              ElementsAre(Contains("job=a"), Contains("job=a")));
+  EXPECT_THAT(events(R"({"streams":"x","streams":[]})"),
+              ElementsAre(ElementsAre(HasSubstr("no list of streams"))));
+}
+
+TEST(LokiJsonPush, ReadsEscapedMemberNames) {
+  EXPECT_THAT(events(R"({"\u0073treams":[{"str\u0065am":{"job":"j"},"v\u0061lues":[["1","b"]]}]})"),
+              ElementsAre(IsSupersetOf({"job=j", "_raw=b"})));
 }
 
 TEST(LokiLabels, FollowTheGrammarOfPrometheus) {
