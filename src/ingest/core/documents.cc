@@ -62,7 +62,8 @@ void refuse_row(Pending& pending, std::uint32_t row, Reason reason, std::string 
 
 void refuse_expired(Pending& pending, const IngestLimits& limits) {
   for (const ExpiredRow& expired : pending.expired) {
-    refuse_row(pending, expired.row, Reason::kExpired, expiry_refusal(limits));
+    refuse_row(pending, expired.row, Reason::kExpired,
+               expiry_refusal(limits, pending.times->int_values()[expired.row]));
     if (pending.indexes != nullptr)
       document(pending, expired.row).index = event::text(pending.indexes->view(expired.row));
   }

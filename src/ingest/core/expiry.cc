@@ -138,7 +138,11 @@ std::string expiry_reason(const IngestLimits& limits) {
   return "the event is " + older_than(limits);
 }
 
-std::string expiry_refusal(const IngestLimits& limits) {
+std::string expiry_refusal(const IngestLimits& limits, std::int64_t time_ns) {
+  // Today's seconds, milliseconds and microseconds, read as nanoseconds.
+  if (time_ns > 1'000'000'000 && time_ns < 10'000'000'000'000'000)
+    return "its time is in 1970, before the retention; check the unit: for Loki and OTLP the time "
+           "must be in nanoseconds";
   return expiry_reason(limits) + "; " + std::string(kRemedy) + "this one again";
 }
 

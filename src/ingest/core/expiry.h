@@ -31,7 +31,7 @@ std::uint64_t match_first_try(const Ingested& stored, std::size_t rows,
 
 // For the sender of one event, without and with the remedy, and of a request.
 std::string expiry_reason(const IngestLimits& limits);
-std::string expiry_refusal(const IngestLimits& limits);
+std::string expiry_refusal(const IngestLimits& limits, std::int64_t time_ns);
 std::string expiry_hint(std::uint64_t expired, const IngestLimits& limits);
 // The same of events that match_first_try() did not find.
 std::string first_try_refusal();

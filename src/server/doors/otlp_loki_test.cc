@@ -196,6 +196,19 @@ TEST_F(LokiHttpTest, KeepsTheSamePushOfTwoTenants) {
   EXPECT_THAT(store_.values("tenant"), ::testing::ElementsAre("a", "a", "b", "b"));
 }
 
+TEST_F(LokiHttpTest, AsksForNanosecondsWhenATimeHasAnotherUnit) {
+  config_.retention.all = std::chrono::hours(1);
+  const auto answer = [&](std::int64_t time) {
+    const RawResponse response = ask_post("/loki/api/v1/push", loki_json_of("paid", time),
+                                          "Content-Type: application/json\r\n");
+    EXPECT_EQ(response.status, 400);
+    return response.body;
+  };
+  for (const std::int64_t unit_ns : {1'000, 1'000'000, 1'000'000'000})
+    EXPECT_THAT(answer(kNow / unit_ns), ::testing::HasSubstr("must be in nanoseconds"));
+  EXPECT_THAT(answer(kNow - 7200'000'000'000), ::testing::HasSubstr("longer --retention"));
+}
+
 TEST_F(LokiHttpTest, KeepsLabelsThatAreNamedLikeBuiltInFields) {
   const std::string push = R"({"streams":[{"stream":{"_index":"a","_timestamp":"b"},"values":)"
                            R"([["0","x"]]},{"stream":{"source":"c"},"values":[["0","y"]]}]})";
