@@ -17,20 +17,13 @@
 namespace lynxdb::spl2 {
 namespace {
 
-// Whether `y` is `name` with any number of " (value)". As in timechart, all of these get one more
-// where that is the name of a special column, which keeps the names distinct.
-ExprPtr is_spelled_like(const Rewriter& out, const ExprPtr& y, const std::string& name) {
-  return out.call("match", {out.call("tostring", {y}),
-                            out.value("^" + regex_of_text(name) + R"(( \(value\))*$)")});
-}
-
 // Names the column of nulls as XyseriesCommand does, before `y` becomes part of a longer name.
 void name_null_column(Rewriter& out, const std::string& name) {
   const ExprPtr y = out.field(name);
   const ExprPtr is_null = out.call("isnull", {y});
   out.add("eventstats", EventstatsCommand{{out.aggregate("sum", is_null, "_nulls")}, {}});
   const ExprPtr has_nulls = out.binary(out.field("_nulls"), Op::kGt, out.value(0));
-  const ExprPtr clashes = out.all({has_nulls, is_spelled_like(out, y, "NULL")});
+  const ExprPtr clashes = out.all({has_nulls, out.is_spelled_like(y, "NULL")});
   const ExprPtr own = out.binary(y, Op::kConcat, out.value(" (value)"));
   out.eval(name, out.call("case", {is_null, out.value("NULL"), clashes, own, y}));
 }
@@ -181,8 +174,8 @@ class Chart {
     };
     out_.add("eventstats",
              EventstatsCommand{{out_.aggregate("max", out_.field("_place"), "_last_place")}, {}});
-    const ExprPtr like_null = out_.all({out_.value(use_null_), is_spelled_like(out_, y, null_)});
-    const ExprPtr like_other = out_.all({is("_last_place", 2), is_spelled_like(out_, y, other_)});
+    const ExprPtr like_null = out_.all({out_.value(use_null_), out_.is_spelled_like(y, null_)});
+    const ExprPtr like_other = out_.all({is("_last_place", 2), out_.is_spelled_like(y, other_)});
     const ExprPtr own = out_.binary(y, Op::kConcat, out_.value(" (value)"));
     out_.eval(y_, out_.call("case", {is("_place", 2), out_.value(other_), is("_place", 1),
                                      out_.value(null_), like_null, own, like_other, own, y}));

@@ -132,8 +132,14 @@ class Top {
     const ExprPtr rank = out_.field("_rank");
     const ExprPtr last = out_.value(static_cast<std::int64_t>(limit));
     const ExprPtr is_rest = out_.binary(rank, Op::kGt, last);
-    for (const std::string& name : fields_)
-      out_.eval(name, out_.call("if", {is_rest, out_.value(other_), out_.field(name)}));
+    out_.add("eventstats", EventstatsCommand{{out_.aggregate("max", rank, "_last_rank")}, {}});
+    const ExprPtr has_rest = out_.binary(out_.field("_last_rank"), Op::kGt, last);
+    for (const std::string& name : fields_) {
+      const ExprPtr value = out_.field(name);
+      const ExprPtr clashes = out_.all({has_rest, out_.is_spelled_like(value, other_)});
+      const ExprPtr own = out_.binary(value, Op::kConcat, out_.value(" (value)"));
+      out_.eval(name, out_.call("case", {is_rest, out_.value(other_), clashes, own, value}));
+    }
     out_.eval("_rank",
               out_.call("if", {is_rest, out_.binary(last, Op::kAdd, out_.value(1)), rank}));
     Names keys = by_;

@@ -112,6 +112,11 @@ ExprPtr Rewriter::replaced(ExprPtr text, std::string regex, std::string replacem
   return call("replace", {std::move(text), value(std::move(regex)), value(std::move(replacement))});
 }
 
+ExprPtr Rewriter::is_spelled_like(const ExprPtr& text, const std::string& name) const {
+  return call("match",
+              {call("tostring", {text}), value("^" + regex_of_text(name) + R"(( \(value\))*$)")});
+}
+
 Aggregate Rewriter::aggregate(std::string function, ExprPtr argument, std::string output) const {
   return {.function = std::move(function),
           .argument = std::move(argument),

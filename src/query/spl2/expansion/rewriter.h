@@ -35,6 +35,9 @@ class Rewriter {
   ExprPtr binary(ExprPtr left, Op op, ExprPtr right) const;
   ExprPtr all(std::vector<ExprPtr> conditions) const;  // Two or more.
   ExprPtr replaced(ExprPtr text, std::string regex, std::string replacement) const;
+  // Whether `text` is `name` with any number of " (value)". As in timechart, all of these get one
+  // more where that is the name of a special column or row, which keeps the names distinct.
+  ExprPtr is_spelled_like(const ExprPtr& text, const std::string& name) const;
   Aggregate aggregate(std::string function, ExprPtr argument, std::string output) const;
   std::vector<ByKey> keys(const Names& names) const;
 
