@@ -42,9 +42,7 @@ class SideBySide {
     const std::uint32_t current_rows = TRY(read(current, {}, batches));
     const std::size_t current_batches = batches.size();
     TRY(read(previous, pairing_.shift, batches));
-    if (pairing_.series_max != 0)
-      hint_at_lost_series(std::span(batches).first(current_batches),
-                          std::span(batches).subspan(current_batches));
+    if (pairing_.series_max != 0 && may_lack_series(batches, current_batches)) return OperatorPtr();
     MissingCells missing;
     for (const EventBatch& batch : batches) missing.add(batch);
     if (!memory_.resize(memory_.bytes() + missing.bytes()))
@@ -115,24 +113,13 @@ class SideBySide {
     return rows;
   }
 
-  void hint_at_lost_series(std::span<const EventBatch> current,
-                           std::span<const EventBatch> previous) const {
-    const auto series_of = [&](std::span<const EventBatch> batches) {
-      std::set<std::string> names;
-      for (const EventBatch& batch : batches)
-        for (const event::Field& field : batch.fields())
-          if (!is_key(field.name)) names.insert(field.name);
-      return names;
-    };
-    const auto may_have_lost = [&](const auto& side, const auto& other) {
-      return side.size() >= pairing_.series_max && !std::ranges::includes(side, other);
-    };
-    const std::set<std::string> now = series_of(current);
-    const std::set<std::string> before = series_of(previous);
-    if (may_have_lost(now, before) || may_have_lost(before, now))
-      execution_.hints.add(
-          "a series that timechart leaves out on one side counts as empty there; to avoid that, "
-          "give timechart limit=0");
+  bool may_lack_series(std::span<const EventBatch> batches, std::size_t current_batches) const {
+    std::set<std::string> now;
+    std::set<std::string> before;
+    for (std::size_t i = 0; i < batches.size(); ++i)
+      for (const event::Field& field : batches[i].fields())
+        if (field.name != event::kTime) (i < current_batches ? now : before).insert(field.name);
+    return now != before && std::max(now.size(), before.size()) >= pairing_.series_max;
   }
 
   static bool has_numbers(const event::Column& column) {

@@ -37,7 +37,7 @@ struct Pairing {
   std::uint64_t series_max = 0;
 };
 
-// Reads both to their ends, into memory.
+// Reads both to their ends, into memory. Null if `series_max` may have cost one side a series.
 Result<OperatorPtr> compare_answers(const OpenPipeline& current, const OpenPipeline& previous,
                                     const Pairing& pairing, Execution& execution);
 

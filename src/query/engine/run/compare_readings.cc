@@ -2,7 +2,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "data/event/time/time_expression.h"
 #include "query/engine/operators/compare.h"
 #include "query/engine/operators/pattern_rows.h"
 #include "query/engine/plan/plan.h"
@@ -17,7 +16,6 @@ namespace {
 // The search without `earliest=` and the like, which narrow `range` instead. Null: nothing is left.
 spl2::SearchPtr take_time_bounds(const spl2::SearchPtr& search, std::int64_t now_ns,
                                  Stretch& range) {
-  using enum spl2::Op;
   if (search->kind == spl2::SearchKind::kAnd) {
     spl2::SearchExpr rest{.kind = search->kind};
     for (const spl2::SearchPtr& arg : search->args)
@@ -26,19 +24,7 @@ spl2::SearchPtr take_time_bounds(const spl2::SearchPtr& search, std::int64_t now
     if (rest.args.size() < 2) return rest.args.empty() ? nullptr : rest.args.front();
     return std::make_shared<const spl2::SearchExpr>(std::move(rest));
   }
-  const spl2::Op op = search->op;
-  if (search->kind != spl2::SearchKind::kCompare || search->field != event::kTime || op == kEq ||
-      op == kNe)
-    return search;
-  const std::optional<std::int64_t> ns =
-      event::try_time_expression(search->values.front().text, now_ns);
-  if (!ns) return search;
-  const std::int64_t bound = shifted_time(*ns, op == kGt || op == kLe ? 1 : 0);
-  if (op == kGt || op == kGe)
-    range.from_ns = std::max(range.from_ns, bound);
-  else
-    range.to_ns = std::min(range.to_ns, bound);
-  return nullptr;
+  return take_time_bound(*search, now_ns, range.from_ns, range.to_ns) ? nullptr : search;
 }
 
 // The current one, then the earlier one.
@@ -56,10 +42,41 @@ Result<std::vector<OpenPipeline>> both_times(const Rereading& parts, const TimeS
     return Error{ErrorCode::kInvalidArgument, "a comparison needs a time range with a start",
                  "--since 1h, or earliest=-1h at the start of the query"};
   if (now.range.to_ns == INT64_MAX) now.range.to_ns = parts.options.now_ns;
-  const Reading earlier{now.commands,
-                        {shift.earlier(now.range.from_ns), shift.earlier(now.range.to_ns)}};
+  now.series = parts.before.series;
+  now.series_key = parts.before.series_key;
+  Reading earlier = now;
+  earlier.range = {shift.earlier(now.range.from_ns), shift.earlier(now.range.to_ns)};
   return std::vector<OpenPipeline>{std::bind_front(parts.open, now),
                                    std::bind_front(parts.open, earlier)};
+}
+
+bool chooses_series(const spl2::Command& command) {
+  const auto* chart = std::get_if<spl2::TimechartCommand>(&command.node);
+  return chart != nullptr && chart->by && !chart->long_format && chart->limit != 0;
+}
+
+// Makes the timechart at `place` keep, in both periods, the series that it keeps in either.
+Result<> share_series(Rereading& parts, std::size_t place, const TimeShift& shift) {
+  Rereading probe = parts;
+  probe.before.commands.resize(place + 1);
+  // Then its columns are named as their series, but for the series `_time`.
+  auto& plain = std::get<spl2::TimechartCommand>(probe.before.commands.back().node);
+  plain.aggregates.resize(1);
+  plain.use_other = plain.use_null = false;
+  const std::string of_time = plain.aggregates.front().output + ": _time";
+  std::set<std::string> series;
+  const std::vector<OpenPipeline> periods = TRY(both_times(probe, shift));
+  for (const OpenPipeline& open : periods) {
+    const OperatorPtr rows = TRY(open());
+    while (const std::optional<event::EventBatch> batch = TRY(rows->next()))
+      for (const event::Field& field : batch->fields())
+        if (field.name != event::kTime) series.insert(field.name);
+  }
+  if (series.contains(of_time)) series.emplace(event::kTime);
+  std::get<spl2::TimechartCommand>(parts.before.commands[place].node).limit = 0;
+  parts.before.series.emplace(series.begin(), series.end());
+  parts.before.series_key = plain.by->span.offset;
+  return {};
 }
 
 struct PairingAfter {
@@ -82,7 +99,6 @@ struct PairingAfter {
     (*this)(spl2::StatsCommand{command.aggregates, {}});
     pairing.keys.emplace_back(event::kTime);
     if (command.by && command.long_format) pairing.keys.push_back(command.by->output);
-    if (command.by && !command.long_format) pairing.series_max = command.limit;
     pairing.all_are_counts = command.by && pairing.counts.size() == command.aggregates.size();
   }
   void operator()(const spl2::RenameCommand& command) const {
@@ -119,8 +135,22 @@ Result<OperatorPtr> open_rereading(const spl2::CompareCommand& command, const Re
   if (!command.by.empty()) pairing.keys = command.by;
   hint_at_false_pairs(parts.before.commands, !pairing.keys.empty(), parts.execution.hints);
   pairing.shift = {command.shift_ns, TRY(zone_named(command.zone))};
-  const auto answers = TRY(both_times(parts, pairing.shift));
-  return compare_answers(answers[0], answers[1], pairing, parts.execution);
+  const auto compare = [&](const Rereading& each) -> Result<OperatorPtr> {
+    const auto answers = TRY(both_times(each, pairing.shift));
+    return compare_answers(answers[0], answers[1], pairing, parts.execution);
+  };
+  const std::vector<spl2::Command>& commands = parts.before.commands;
+  const auto chart = std::ranges::find_last_if(commands, chooses_series);
+  if (chart.empty()) return compare(parts);
+  // Right behind the timechart its columns tell whether both periods chose alike, as most do.
+  if (chart.size() == 1) {
+    pairing.series_max = std::get<spl2::TimechartCommand>(chart.front().node).limit;
+    if (OperatorPtr rows = TRY(compare(parts))) return rows;
+    pairing.series_max = 0;
+  }
+  Rereading shared = parts;
+  TRY(share_series(shared, commands.size() - chart.size(), pairing.shift));
+  return compare(shared);
 }
 
 Result<OperatorPtr> open_rereading(const spl2::PatternsCommand& command, const Rereading& parts) {

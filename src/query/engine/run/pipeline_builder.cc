@@ -131,7 +131,10 @@ CompileContext PipelineBuilder::context(const Plan& plan, std::size_t place) con
   CompileContext result = context(plan.commands[place].command, plan.shapes[place]);
   result.newest_first = has_later_ties_first(plan, place, options_.newest_first);
   result.any_order = plan.commands[place].any_order;
-  if (std::holds_alternative<spl2::TimechartCommand>(plan.commands[place].command.node)) {
+  if (const auto* chart = std::get_if<spl2::TimechartCommand>(&plan.commands[place].command.node)) {
+    if (series_ && !series_->empty() && chart->by &&
+        series_key_.value_or(chart->by->span.offset) == chart->by->span.offset)
+      result.series = series_;
     const ScanRequest all;
     result.searched_from_ns = options_.from_ns;
     result.searched_to_ns = options_.to_ns;
@@ -140,7 +143,6 @@ CompileContext PipelineBuilder::context(const Plan& plan, std::size_t place) con
     if (plan.scan.to_ns < std::min(all.to_ns, options_.to_ns.value_or(all.to_ns)))
       result.searched_to_ns = plan.scan.to_ns;
   }
-  if (series_ && !series_->empty()) result.series = series_;
   result.first_rows = first_rows_behind(plan, place, [&](std::size_t i) {
     const spl2::Command& command = plan.commands[i].command;
     return compile_transform(command, context(command, plan.shapes[i]));
@@ -491,6 +493,7 @@ Result<OperatorPtr> PipelineBuilder::open_reading(const Sources& sources, const 
   readings_.push_back(std::make_unique<PipelineBuilder>(query_, options, open, execution_));
   readings_.back()->is_reading_ = true;
   readings_.back()->series_ = reading.series;
+  readings_.back()->series_key_ = reading.series_key;
   return readings_.back()->open_pipeline({sources, true, reading.commands, {}},
                                          {reading.needed, reading.any_order}, {});
 }
@@ -581,7 +584,8 @@ Result<OperatorPtr> PipelineBuilder::add_operator(const Plan& plan, std::size_t 
 std::vector<std::string> PipelineBuilder::hints() const {
   if (readings_.empty()) return hints_.all({});
   // A reading that was begun and given up has seen less than the last one.
-  return hints_.all((readings_.back()->series_ ? readings_.back() : readings_.front())->hints());
+  const bool was_given_up = readings_.back()->series_ && !readings_.back()->series_key_;
+  return hints_.all((was_given_up ? readings_.back() : readings_.front())->hints());
 }
 
 std::vector<StepProfile> PipelineBuilder::profile() const {

@@ -24,6 +24,7 @@ struct Reading {
   // Of all fields, as in ScanRequest. The source may ignore them.
   std::function<bool(std::string_view)> is_unread{};
   std::vector<std::string> instead_of_raw{};
+  std::optional<std::uint32_t> series_key{};  // The offset of the `by` key that `series` is for.
 };
 
 struct Rereading {

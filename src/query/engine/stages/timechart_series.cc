@@ -126,11 +126,13 @@ Result<bool> SeriesChoice::choose(const spl2::TimechartCommand& command, std::si
     null_name = "NULL";
     other_name = "OTHER";
   }
+  // The periods of a comparison must name a series alike, though only one may have a rest.
+  const bool reserves_other = shows_rest || (only_ && limit_ == 0 && command.use_other);
   for (const Candidate& candidate : *kept) {
     std::string name = candidate.name;
     // A lone NULL would be ambiguous. A lone OTHER is not: it has what no other column has.
     if ((command.use_null && is_spelled_like(name, null_name)) ||
-        (shows_rest && is_spelled_like(name, other_name)))
+        (reserves_other && is_spelled_like(name, other_name)))
       name += kSeriesValueSuffix;
     columns_.emplace(candidate.name, add_column(name));
   }
