@@ -58,6 +58,16 @@ TEST(Recording, FieldsBecomeValidLabelsAndNeverNameTheOwner) {
             (SeriesValues{{{{"__name__", "m"}, {"lynxdb_tenant", "t"}}, 3}}));
 }
 
+TEST(Recording, LongValuesThatDifferOnlyAtTheirEndStayTwoSeries) {
+  const std::string start = R"({"_time":1700000000,"s":")" + std::string(300, 'x');
+  const TickSamples samples = samples_of_events(recording_query("stats sum(n) by s"),
+                                                {start + R"(a","n":1})", start + R"(b","n":2})"})
+                                  .value();
+  EXPECT_THAT(samples.values, ::testing::UnorderedElementsAre(::testing::Pair(::testing::_, 1),
+                                                              ::testing::Pair(::testing::_, 2)));
+  EXPECT_EQ(samples.skipped, 0U);
+}
+
 TEST(Recording, ANullValueGivesNoSample) {
   EXPECT_EQ(recorded(recording_query("stats count, avg(ms) AS value by n")).value(),
             (SeriesValues{{{{"__name__", "m"}, {"n", "2"}}, 0.5}}));
