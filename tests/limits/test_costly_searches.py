@@ -1,5 +1,6 @@
 """An event that is too costly for a regular expression fails a view or rule visibly, and gets past no role."""
 import json
+import time
 
 import pytest
 
@@ -58,6 +59,22 @@ def test_a_view_fails_until_the_event_is_deleted(db):
         return "too complex" not in str(get(db, "views/mv_a"))
 
     await_true("the recovery", has_recovered)
+
+
+@pytest.mark.parametrize("flushes", [False, True])
+@pytest.mark.parametrize("events", [3, 200])
+def test_only_an_event_within_the_time_range_fails_a_query(db, flushes, events):
+    start = int(time.time()) - 1000
+    paid = [{"_time": start + i, "text": "paid"} for i in range(events)]
+    db.post("/api/v1/ingest", paid + [{"_time": start + 500, **ODD}])
+    if flushes:
+        db.post("/api/v1/cluster/flush", {})
+    for command in (f'where match(text, "{PATTERN}")', f'regex text="{PATTERN}"',
+                    f'rex field=text "(?P<found>{PATTERN})" | where isnotnull(found)',
+                    f'eval found=if(match(text, "{PATTERN}"), 1, 0) | where found=1'):
+        assert db.count(f"earliest={start} latest={start + 400} | {command}") == events
+        with pytest.raises(Refused, match="too complex"):
+            db.count(f"earliest={start} latest={start + 600} | {command}")
 
 
 def test_a_window_rule_fails_until_the_event_is_gone(db):

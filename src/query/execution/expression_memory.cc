@@ -86,6 +86,7 @@ bool interrupted_now() {
 }
 
 bool fail_query(Error error) {
+  if (SearchTrial::has_failed()) return true;  // The error may come from its wrong results.
   if (query_scopes.memory != nullptr) {
     query_scopes.memory->execution_.cancellation.fail(std::move(error));
     return interrupted_now();

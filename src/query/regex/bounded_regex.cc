@@ -14,6 +14,7 @@
 
 #include "query/execution/budget_error.h"
 #include "query/execution/interrupted.h"
+#include "query/execution/query_scopes.h"
 #include "query/regex/pattern_size.h"
 
 namespace lynxdb::query {
@@ -154,6 +155,7 @@ bool BoundedRegex::find(std::string_view text, std::span<std::string_view> group
                         std::size_t start) const {
   const Outcome outcome = search(text, groups, start);
   if (outcome != Outcome::kTooCostly) return outcome == Outcome::kMatch;
+  if (SearchTrial::fail()) return false;
   return !fail_query(costly_search(pattern().size(), text.size())) && run(text, groups, start);
 }
 
@@ -179,6 +181,7 @@ BoundedRegex::Outcome BoundedRegex::search_guarded(std::string_view text,
                                                    std::span<std::string_view> groups,
                                                    std::size_t start, std::size_t steps_max) const {
   std::size_t steps = worst_steps(text.size() - start, groups.size());
+  if (steps > steps_max && SearchTrial::has_failed()) return Outcome::kTooCostly;
   // Without its reversed program, RE2 may turn to the slow matcher without calling a hook.
   if (engine_->ReverseProgramSize() >= 0) {
     try {

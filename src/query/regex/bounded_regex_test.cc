@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "query/execution/expression_memory.h"
+#include "query/execution/query_scopes.h"
 #include "query/execution/spill.h"
 
 namespace lynxdb::query {
@@ -91,6 +92,18 @@ TEST_F(CostlySearch, FailsTheQueryWhereNoErrorCanBeReturned) {
   ExpressionMemory scope(execution);
   EXPECT_FALSE(regex->find(text));
   EXPECT_THAT(scope.check("where").error().message, HasSubstr("too complex"));
+}
+
+TEST_F(CostlySearch, FailsOnlyTheInnermostTrial) {
+  ExpressionMemory scope(execution);
+  const SearchTrial outer;
+  {
+    const SearchTrial inner;
+    EXPECT_FALSE(regex->find(text));
+    EXPECT_TRUE(SearchTrial::has_failed());
+  }
+  EXPECT_FALSE(SearchTrial::has_failed());
+  EXPECT_TRUE(scope.check("where").has_value());
 }
 
 TEST_F(CostlySearch, RunsToItsEndOutsideAQuery) {

@@ -6,6 +6,7 @@
 
 #include "query/engine/transforms/scalar_condition.h"
 #include "query/execution/expression_memory.h"
+#include "query/execution/query_scopes.h"
 #include "query/scan/attached_scan.h"
 #include "storage/segment/chunk_body.h"
 
@@ -25,19 +26,29 @@ class RowFilter {
   RowFilter(UnitReader& reader, const UnitScan& scan) : reader_(reader), scan_(scan) {}
 
   Result<> apply(const query::ScanFilter& filter, query::RowMask& mask) {
-    query::ExpressionMemory made(scan_.execution);
     filter_ = &filter;
-    if (filter.condition == nullptr)
-      TRY(transform(filter, mask));
-    else if (filter.condition->join == Join::kNone)
-      TRY(test(*filter.condition, mask));
-    else
-      TRY(keep(*filter.condition, mask));
-    for (const std::string& field : std::exchange(lent_, {})) reader_.drop_windows(field);
-    return made.check(filter.keep->command());
+    {
+      const query::SearchTrial trial;
+      RowMask before = mask;
+      const Result<> applied = attempt(mask, /*is_exact=*/false);
+      if (!query::SearchTrial::has_failed()) return applied;
+      mask = std::move(before);
+    }
+    return attempt(mask, /*is_exact=*/true);
   }
 
  private:
+  Result<> attempt(RowMask& mask, bool is_exact) {
+    query::ExpressionMemory made(scan_.execution);
+    is_exact_ = is_exact;
+    const query::RowCondition* const condition = filter_->condition.get();
+    const Result<> applied = condition == nullptr             ? transform(*filter_, mask)
+                             : condition->join == Join::kNone ? test(*condition, mask)
+                                                              : keep(*condition, mask);
+    for (const std::string& field : std::exchange(lent_, {})) reader_.drop_windows(field);
+    return applied ? made.check(filter_->keep->command()) : applied;
+  }
+
   // Nesting is bounded by the parser.
   Result<> keep(const query::RowCondition& condition, query::RowMask& mask) {
     if (!mask.any()) return {};
@@ -143,21 +154,18 @@ class RowFilter {
   }
 
   // Labels have few values. If these all pass or all fail, the rows need not be read.
-  Result<event::EventBatch> combinations(std::span<const std::string> fields, const RowMask& mask) {
+  Result<event::EventBatch> combinations(std::span<const std::string> fields) {
     // Thinning does not judge each row by itself.
     const bool thins = scan_.request.thinning && filter_ == &*scan_.request.thinning;
-    // A few rows are tested alone, so that a costly value elsewhere cannot fail them.
-    const bool are_few = mask.count() * kSparseRows <= std::max(mask.rows(), kSparseRows);
-    if (thins || are_few || names_attached_values(fields)) return event::EventBatch();
+    if (thins || is_exact_ || names_attached_values(fields)) return event::EventBatch();
     return reader_.combinations(fields);
   }
 
   Result<> test_fields(const query::RowCondition& condition, query::RowMask& mask) {
     TRY(scan_.execution.cancellation.check());
     query::RowMask passing(mask.rows(), false);
-    TRY(reader_.settle(condition, mask, passing));
-    if (const event::EventBatch values = TRY(combinations(condition.fields, mask));
-        values.rows() > 0) {
+    if (!is_exact_) TRY(reader_.settle(condition, mask, passing));
+    if (const event::EventBatch values = TRY(combinations(condition.fields)); values.rows() > 0) {
       RowMask kept(values.rows(), true);
       condition.test->filter(values, kept);
       if (kept.count() == values.rows()) passing.unite(mask);
@@ -165,9 +173,8 @@ class RowFilter {
     }
     const std::size_t count = mask.count();
     if (count > 0) TRY(use_windows(condition.fields, count));
-    // A single row is tested alone, so that an event rule can tell which event is too costly.
     if (count == mask.rows() ||
-        (count > 1 && count * kSparseRows > mask.rows() && reader_.is_cheap(condition.fields))) {
+        (!is_exact_ && count * kSparseRows > mask.rows() && reader_.is_cheap(condition.fields))) {
       condition.test->filter(TRY(read(condition.fields, nullptr)), mask);
     } else if (count > 0) {
       const segment::RowIds rows = reader_.in_order(mask);
@@ -181,8 +188,7 @@ class RowFilter {
   }
 
   Result<> transform(const query::ScanFilter& filter, query::RowMask& mask) {
-    if (const event::EventBatch values = TRY(combinations(filter.fields, mask));
-        values.rows() > 0) {
+    if (const event::EventBatch values = TRY(combinations(filter.fields)); values.rows() > 0) {
       const std::size_t kept = TRY(filter.keep->apply(values)).rows();
       if (kept == 0) mask.keep_stretch(0, 0);
       if (kept == 0 || kept == values.rows()) return {};
@@ -219,6 +225,7 @@ class RowFilter {
   const query::ScanFilter* filter_ = nullptr;  // That is being applied.
   std::vector<std::string> lent_;              // Fields that are windows for it.
   bool lends_ = true;
+  bool is_exact_ = false;  // Only the rows in question are looked at.
   std::optional<event::AttachedFields> attached_;
   bool all_attached_ = false;  // Every row has such fields.
   event::ColumnPtr values_;    // The attached values built last, and their rows (none: all).

@@ -21,6 +21,7 @@
 #include "query/engine/transforms/mask_kernels.h"
 #include "query/engine/transforms/scalar_condition.h"
 #include "query/execution/interrupted.h"
+#include "query/execution/query_scopes.h"
 #include "query/logql/stored/required_texts.h"
 #include "query/logql/syntax/printer.h"
 
@@ -53,10 +54,11 @@ RowCondition joined(Join join, std::vector<RowCondition> parts) {
 void keep_texts(const event::Column& column, RowMask& mask, const auto& passes) {
   keep_present(column, mask);
   if (column.kind() == event::Kind::kDictionary && column.dictionary()->size() <= mask.count()) {
+    const SearchTrial trial;
     std::vector<std::uint8_t> passing;
     for (const std::string_view text : column.dictionary()->string_values())
       passing.push_back(passes(text) ? 1 : 0);
-    return keep_codes(column.codes(), passing, mask);
+    if (!SearchTrial::has_failed()) return keep_codes(column.codes(), passing, mask);
   }
   std::map<std::int64_t, bool> numbers;
   mask.filter([&](std::size_t row) {

@@ -12,6 +12,7 @@
 #include "query/engine/transforms/transforms.h"
 #include "query/execution/expression_memory.h"
 #include "query/execution/interrupted.h"
+#include "query/execution/query_scopes.h"
 #include "query/expression/nodes/field.h"
 #include "query/expression/patterns/match_loop.h"
 #include "query/expression/patterns/regex.h"
@@ -100,12 +101,16 @@ class RexTransform final : public Transform {
     const std::vector<event::ColumnPtr> before = fields_before(batch);
     // What is left out ends the query.
     const bool fits = take_expression_memory(source.size() * group_count() * kViewBytes);
-    const bool by_entry =
+    bool by_entry =
         source.kind() == event::Kind::kDictionary && source.dictionary()->size() <= source.size();
-    Found found = !fits ? Found(0, group_count())
-                  : holds_strings(source)
-                      ? find_in_strings(by_entry ? *source.dictionary() : source)
-                      : find_in_values(source);
+    Found found(0, group_count());
+    if (fits && by_entry) {
+      const SearchTrial trial;
+      found = find_in_strings(*source.dictionary());
+      by_entry = !SearchTrial::has_failed();
+    }
+    if (fits && !by_entry)
+      found = holds_strings(source) ? find_in_strings(source) : find_in_values(source);
     found.resize(by_entry ? source.dictionary()->size() : source.size());
     for (std::size_t g = 0; g < group_count(); ++g) {
       event::ColumnPtr column = by_entry && before[g] == nullptr

@@ -5,6 +5,7 @@
 
 #include "platform/base/check.h"
 #include "query/engine/transforms/mask_kernels.h"
+#include "query/execution/query_scopes.h"
 
 namespace lynxdb::query {
 namespace {
@@ -49,13 +50,14 @@ void keep_texts(std::span<const std::string_view> texts, const ScalarCondition& 
 void keep_dictionary(const event::Column& column, const ScalarCondition& condition, RowMask& mask) {
   const std::span<const std::string_view> entries = column.dictionary()->string_values();
   const std::span<const std::uint32_t> codes = column.codes();
-  if (entries.size() > mask.count()) {
-    mask.filter([&](std::size_t row) { return condition.text(entries[codes[row]]); });
-    return;
+  if (entries.size() <= mask.count()) {
+    const SearchTrial trial;
+    std::vector<std::uint8_t> passing(entries.size());
+    for (std::size_t i = 0; i < entries.size(); ++i)
+      passing[i] = condition.text(entries[i]) ? 1 : 0;
+    if (!SearchTrial::has_failed()) return keep_codes(codes, passing, mask);
   }
-  std::vector<std::uint8_t> passing(entries.size());
-  for (std::size_t i = 0; i < entries.size(); ++i) passing[i] = condition.text(entries[i]) ? 1 : 0;
-  keep_codes(codes, passing, mask);
+  mask.filter([&](std::size_t row) { return condition.text(entries[codes[row]]); });
 }
 
 void keep_bools(const event::Column& column, const ScalarCondition& condition, RowMask& mask) {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "data/event/column.h"
+#include "query/execution/query_scopes.h"
 #include "query/expression/nodes/expression.h"
 
 namespace lynxdb::query {
@@ -53,8 +54,12 @@ event::ColumnPtr texts_of_close_ints(const event::Column& column);
 template <typename Function>
 event::ColumnPtr map_dictionary(const event::ColumnPtr& column, Function function) {
   // After a selective filter the dictionary may be larger than the rows that use it.
-  if (column->dictionary()->size() > column->size()) return function(event::flatten(column));
-  return gather_entries(function(column->dictionary()), *column);
+  if (column->dictionary()->size() <= column->size()) {
+    const SearchTrial trial;
+    const event::ColumnPtr per_entry = function(column->dictionary());
+    if (!SearchTrial::has_failed()) return gather_entries(per_entry, *column);
+  }
+  return function(event::flatten(column));
 }
 
 // Row i is row i of sources[choice[i]], or null where the choice is kNoSource. Every source has the
