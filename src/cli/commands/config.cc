@@ -164,7 +164,7 @@ Result<pid_t> server_pid(const std::string& data_dir) {
   std::string text;
   if (!(file >> text))
     return Error{ErrorCode::kUnavailable, "no server is running on " + data_dir,
-                 "specify another data directory with --data-dir DIR"};
+                 "give the server's --config FILE or --data-dir DIR"};
   pid_t pid = 0;
   if (!base::read_number(text, pid) || pid <= 1)
     return Error{ErrorCode::kCorruption, path + " contains no process id"};
