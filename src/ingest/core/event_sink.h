@@ -101,9 +101,10 @@ struct Ingested {
   std::vector<std::uint32_t> conflicting_rows{};
 };
 
-// When the store left feature level 7; 0 if it never had it. Some defaults depend on it.
+// Some defaults depend on it.
 struct UpgradeStatus {
-  std::int64_t left_level_7_ns = 0;
+  std::int64_t left_level_7_ns = 0;  // When the store left feature level 7; 0 if it never had it.
+  bool has_level_11 = true;
 };
 
 // Called once, on any thread, within append() or later. Must be quick.

@@ -64,6 +64,7 @@ void Ingester::set_limits(IngestLimits limits) {
 IngestLimits Ingester::limits() const {
   const base::MutexLock lock(mutex_);
   IngestLimits limits = limits_;
+  limits.keeps_copies = sink_.upgrade_status().has_level_11;
   if (limits.current_retention) limits.retention = limits.current_retention();
   if (!limits.current_time) return limits;
   const retention::Now now = limits.current_time();

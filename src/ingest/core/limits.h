@@ -41,6 +41,7 @@ struct IngestLimits {
   std::int64_t expiry_max_ns = std::numeric_limits<std::int64_t>::max();
   // The earliest time of receipt, so a clock that is behind dates no new event in the past.
   std::int64_t receipt_min_ns = 0;
+  bool keeps_copies = true;  // Record::copied_fields. The roles of release 0.11 do not hide them.
 
   std::int64_t receipt_ns(std::int64_t wall_ns) const { return std::max(wall_ns, receipt_min_ns); }
   std::int64_t expiry_ns(std::int64_t now_ns) const { return std::min(now_ns, expiry_max_ns); }

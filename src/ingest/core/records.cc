@@ -144,6 +144,7 @@ RecordsOutcome with_documents(RecordsOutcome outcome, std::span<const std::size_
 Records::Records(const IngestLimits& limits, Reserve reserve)
     : line_bytes_max_(limits.line_bytes_max),
       bytes_max_(std::max(kBytesMaxLeast, kBytesPerBodyByte * limits.body_bytes_max)),
+      keeps_copies_(limits.keeps_copies),
       reserve_(std::move(reserve)) {}
 
 bool Records::has_room() {
@@ -222,6 +223,7 @@ bool Records::append_to_text(Record record) {
 bool Records::add(const Record& given) {
   if (!has_room()) return false;
   Record record = given;
+  if (!keeps_copies_) record.copied_fields = {};
   std::string_view& message = record.message;
   while (message.ends_with('\n') || message.ends_with('\r')) message.remove_suffix(1);
   const std::size_t begin = text_.size();

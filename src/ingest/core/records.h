@@ -119,6 +119,7 @@ class Records {
   SourceNames source_names_ = SourceNames::kLegacy;
   std::size_t line_bytes_max_;
   std::size_t bytes_max_;
+  bool keeps_copies_;
   std::string text_;
   std::string others_;  // Records that text_ has only in part: whole, or why they are refused.
   std::string marks_;

@@ -62,6 +62,25 @@ TEST_F(RecordsTest, ALineOfJsonKeepsItsSpaces) {
   EXPECT_EQ(sink_.values("status").front(), "500");
 }
 
+TEST_F(RecordsTest, CopiesAreStoredOnlyFromLevel11) {
+  struct Sink : testing::MemorySink {
+    UpgradeStatus upgrade_status() const override { return status; }
+    UpgradeStatus status;
+  } sink;
+  Ingester ingester(sink, clock_, {}, 1);
+  std::vector<std::string> texts;
+  for (const bool has_level_11 : {false, true}) {
+    sink.status.has_level_11 = has_level_11;
+    Records records(ingester.limits());
+    records.add({.message = "m", .fields = R"("a":1)", .copied_fields = R"("ddtags.a":2)"});
+    texts.emplace_back(records.text());
+    store(records);
+  }
+  expect("a", {"1", "1"});
+  expect("ddtags.a", {"", "2"});
+  EXPECT_EQ(texts[0], texts[1]);  // So a retry across the rise is recognised.
+}
+
 TEST_F(RecordsTest, WhatIsBesideAMessageWinsOverIt) {
   const Record text{.message = "env=dev host=a", .fields = R"("env":"prod")", .host = "b"};
   const Record json{

@@ -311,7 +311,7 @@ std::vector<RefusedRows> rows_in_indexes(const IngestBatch& request,
 }  // namespace
 
 UpgradeStatus StoreSink::upgrade_status() const {
-  return {.left_level_7_ns = store_.upgraded_ns()};
+  return {store_.upgraded_ns(), store_.feature_level() >= base::FeatureLevel::kLevel11};
 }
 
 void StoreSink::append(IngestBatch batch, IngestDone done) {
