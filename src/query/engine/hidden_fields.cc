@@ -308,6 +308,7 @@ HiddenFields::HiddenFields(std::span<const std::string> patterns) {
   for (const std::string& pattern : std::vector(patterns_)) {
     for (const char* prefix : {"otel.resource.", "otel.scope.attributes.", "ddtags."})
       patterns_.push_back(prefix + pattern);
+    patterns_.push_back(pattern + "_extracted*");
     if (field_glob(pattern).matches("tenant")) patterns_.emplace_back("label.tenant");
   }
   for (const std::string& pattern : patterns_) globs_.push_back(field_glob(pattern));

@@ -66,8 +66,8 @@ TEST(HiddenColumns, IncludeTheSecondNameOfAHitsMemberInThatHitOnly) {
 
 TEST(HiddenColumns, IncludeTheCopiesOfOverriddenValues) {
   const HiddenFields hidden(std::vector<std::string>{"user", "ten*"});
-  for (const char* copy :
-       {"otel.resource.user.email", "otel.scope.attributes.user", "ddtags.user", "label.tenant"})
+  for (const char* copy : {"otel.resource.user.email", "otel.scope.attributes.user", "ddtags.user",
+                           "label.tenant", "user_extracted", "user_extracted_extracted"})
     EXPECT_EQ(hidden.effect_on(copy), HiddenFields::Effect::kAll) << copy;
   for (const char* other : {"otel.resource.env", "resource.user", "label.user"})
     EXPECT_EQ(hidden.effect_on(other), HiddenFields::Effect::kNone) << other;
