@@ -55,6 +55,8 @@ void Authority::configure(Mode mode) {
   });
   audit_thread_.start([this] {
     audit_->flush();
+    // Not in maintain(), where a long wait for the cluster would look like a pause.
+    if (knows_keys()) keys_.save_uses();
     return kInterval;
   });
 }
@@ -147,7 +149,6 @@ void Authority::maintain() {
   if (!has_root_key_) make_root_key();
   // After the key, or a node without auth.initial_root_key might make its own. Tried again, too.
   if (has_root_key_) (void)metadata::raise_key_mode(options_.metadata, configured_);
-  keys_.save_uses();
 }
 
 void Authority::make_root_key() {
