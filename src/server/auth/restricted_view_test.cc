@@ -90,6 +90,18 @@ TEST_F(RoleHolder, ReadsAJobOnlyWhileTheRoleShowsAsMuch) {
   EXPECT_EQ(call(key, "GET", job).status, 200);
 }
 
+TEST_F(RoleHolder, LearnsWhyAJobWasRefusedTheAuditLog) {
+  define(R"("indexes":["main"])");
+  const std::string key = make_key("k", R"("roles":["r"])");
+  const std::string job =
+      "/api/v1/query/jobs/" +
+      member(call(key, "POST", "/api/v1/query", R"({"q":"FROM _audit","wait":0})"), "job_id");
+  auto answer = call(key, "GET", job);
+  while (answer.body.contains(R"("status":"running")")) answer = call(key, "GET", job);
+  EXPECT_EQ(answer.status, 200);
+  EXPECT_THAT(answer.body, ::testing::HasSubstr(R"("status":"failed")"));
+}
+
 TEST_F(BoundKey, IsToldWhenAnotherKeyHasUsedItsBatchId) {
   const auto send = [this](const std::string& key, const char* body) {
     return call(key, "POST", "/api/v1/ingest?index=web&source=a.b", body,

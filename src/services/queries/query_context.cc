@@ -196,10 +196,12 @@ Result<std::unique_ptr<query::RunningQuery>> QueryContext::start(
   if (activity_.is_job())
     open = [&job = activity_, view, inner = std::move(open)](const auto& names, const auto& request,
                                                              query::Execution& execution) {
+      auto source = inner(names, request, execution);
+      if (!source) return source;  // A refused job has not read the audit log.
       for (const spl2::SourceName& name : names) job.note_read(name.name);
       if (const auto found = find_materialized(*view, names); found && *found)
         for (const spl2::SourceName& input : (*found)->layout->inputs) job.note_read(input.name);
-      return inner(names, request, execution);
+      return source;
     };
   return query::start(std::move(query), std::move(options), std::move(open));
 }
