@@ -63,7 +63,6 @@ Result<> share_series(Rereading& parts, std::size_t place, const TimeShift& shif
   auto& plain = std::get<spl2::TimechartCommand>(probe.before.commands.back().node);
   plain.aggregates.resize(1);
   plain.use_other = plain.use_null = false;
-  const std::string of_time = plain.aggregates.front().output + ": _time";
   std::set<std::string> series;
   const std::vector<OpenPipeline> periods = TRY(both_times(probe, shift));
   for (const OpenPipeline& open : periods) {
@@ -72,7 +71,7 @@ Result<> share_series(Rereading& parts, std::size_t place, const TimeShift& shif
       for (const event::Field& field : batch->fields())
         if (field.name != event::kTime) series.insert(field.name);
   }
-  if (series.contains(of_time)) series.emplace(event::kTime);
+  if (series.contains(plain.aggregates.front().output + ": _time")) series.emplace(event::kTime);
   std::get<spl2::TimechartCommand>(parts.before.commands[place].node).limit = 0;
   parts.before.series.emplace(series.begin(), series.end());
   parts.before.series_key = plain.by->span.offset;
@@ -139,8 +138,7 @@ Result<OperatorPtr> open_rereading(const spl2::CompareCommand& command, const Re
     const auto answers = TRY(both_times(each, pairing.shift));
     return compare_answers(answers[0], answers[1], pairing, parts.execution);
   };
-  const std::vector<spl2::Command>& commands = parts.before.commands;
-  const auto chart = std::ranges::find_last_if(commands, chooses_series);
+  const auto chart = std::ranges::find_last_if(parts.before.commands, chooses_series);
   if (chart.empty()) return compare(parts);
   // Right behind the timechart its columns tell whether both periods chose alike, as most do.
   if (chart.size() == 1) {
@@ -149,7 +147,7 @@ Result<OperatorPtr> open_rereading(const spl2::CompareCommand& command, const Re
     pairing.series_max = 0;
   }
   Rereading shared = parts;
-  TRY(share_series(shared, commands.size() - chart.size(), pairing.shift));
+  TRY(share_series(shared, parts.before.commands.size() - chart.size(), pairing.shift));
   return compare(shared);
 }
 

@@ -448,6 +448,8 @@ Rereading PipelineBuilder::rereading(const Plan& plan, std::size_t place, const 
       options_,
       execution_,
       plan.sources};
+  parts.before.series = series_;
+  parts.before.series_key = series_key_;
   for (std::size_t before = 0; before < place; ++before)
     parts.before.commands.push_back(plan.commands[before].command);
   return parts;
