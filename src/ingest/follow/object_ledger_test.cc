@@ -177,7 +177,7 @@ TEST_F(Ledger, LoadsNothingWhileAShardIsDamaged) {
   put("a");
   load();
   load();
-  disk_.flip_bit("/objects-ca", 8 * 20);  // SHA-256 of "a" begins with ca978112ca1bbdca.
+  disk_.flip_bit("/objects-ca", 8UL * 20);  // SHA-256 of "a" begins with ca978112ca1bbdca.
   const auto scan = open()->scan(*this);
   ASSERT_FALSE(scan);
   EXPECT_EQ(scan.error().code, ErrorCode::kCorruption);

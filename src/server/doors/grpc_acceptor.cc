@@ -21,7 +21,7 @@ ino_t socket_inode(int descriptor) {
   return is_open && S_ISSOCK(status.st_mode) ? status.st_ino : 0;
 }
 
-constexpr auto is_closed = [](const auto& one) {
+constexpr auto kIsClosed = [](const auto& one) {
   return socket_inode(one.first) != one.second.first;
 };
 
@@ -57,7 +57,7 @@ void GrpcAcceptor::listen(sockets::Socket& listener) {
 
 void GrpcAcceptor::measure() {
   std::uint64_t bytes = 0;
-  std::erase_if(connections_, is_closed);
+  std::erase_if(connections_, kIsClosed);
   for (auto& [descriptor, known] : connections_) {
     tcp_info info{};
     socklen_t size = sizeof info;
@@ -85,7 +85,7 @@ bool GrpcAcceptor::accept_waiting(int listener) {
       return errno == EAGAIN && !has_recounted;
     }
     if (connections_.size() >= connections_max_ && !std::exchange(has_recounted, true))
-      std::erase_if(connections_, is_closed);
+      std::erase_if(connections_, kIsClosed);
     if (connections_.size() >= connections_max_) {
       refused_(sockets::peer_of(peer).text);
       ::close(connection);

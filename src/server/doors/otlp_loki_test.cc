@@ -206,7 +206,7 @@ TEST_F(LokiHttpTest, AsksForNanosecondsWhenATimeHasAnotherUnit) {
   };
   for (const std::int64_t unit_ns : {1'000, 1'000'000, 1'000'000'000})
     EXPECT_THAT(answer(kNow / unit_ns), ::testing::HasSubstr("must be in nanoseconds"));
-  EXPECT_THAT(answer(kNow - 7200'000'000'000), ::testing::HasSubstr("longer --retention"));
+  EXPECT_THAT(answer(kNow - 7200'000'000'000), ::testing::HasSubstr("raise `retention`"));
 }
 
 TEST_F(LokiHttpTest, KeepsLabelsThatAreNamedLikeBuiltInFields) {
