@@ -51,11 +51,6 @@ function(lynxdb_precompile headers level result)
   add_library(${owner} OBJECT EXCLUDE_FROM_ALL "${CMAKE_BINARY_DIR}/empty.cc")
   target_link_libraries(${owner} PRIVATE lynxdb_options simdjson::simdjson fmt::fmt)
   target_compile_options(${owner} PRIVATE ${level})
-  # GCC stops inlining once a unit has grown by 40%. The parsers' units reach that, and then call even the
-  # comparison of two string views. The limit that counts is the one in the precompiled header.
-  if(owner STREQUAL lynxdb_pch_data AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
-    target_compile_options(${owner} PRIVATE --param=inline-unit-growth=100)
-  endif()
   if(test_pch IN_LIST headers)
     target_link_libraries(${owner} PRIVATE GTest::gmock)
     set_target_properties(${owner} PROPERTIES LYNXDB_IS_TEST ON)

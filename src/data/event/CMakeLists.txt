@@ -43,3 +43,10 @@ lynxdb_compile_apart(json_spacing.cc label_fields.cc stream_marks.cc line_compar
 lynxdb_compile_apart(column_test.cc event_batch_test.cc time/date_order_test.cc)
 lynxdb_compile_apart(time/clock_lines_test.cc)
 lynxdb_compile_apart(json_spacing_test.cc)
+
+# GCC stops inlining once a unit has grown by 40%. The parsers' units reach that, and then call even the
+# comparison of two string views. The precompiled header needs the same limit for its functions.
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND TARGET lynxdb_pch_data)
+  target_compile_options(lynxdb_event PRIVATE --param=inline-unit-growth=100)
+  target_compile_options(lynxdb_pch_data PRIVATE --param=inline-unit-growth=100)
+endif()
