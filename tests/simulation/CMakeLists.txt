@@ -29,7 +29,10 @@ if(CMAKE_BUILD_TYPE STREQUAL Release)
   add_test(NAME simulation_seeds COMMAND cluster_simulation --first-seed=21 --seeds=180)
   add_test(NAME simulation_replay
     COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/replay_test.sh" $<TARGET_FILE:cluster_simulation>)
-  set_tests_properties(simulation_first_seeds simulation_seeds simulation_replay PROPERTIES LABELS compiled TIMEOUT 900)
+  # All clocks jump by a month just after a new cluster's first acknowledgement.
+  add_test(NAME simulation_early_clock_jump COMMAND cluster_simulation --seed=1556878969 --skip=1,2,3,4,5,6,7,8,9,10)
+  set_tests_properties(simulation_first_seeds simulation_seeds simulation_replay simulation_early_clock_jump
+    PROPERTIES LABELS compiled TIMEOUT 900)
   set_tests_properties(simulation_first_seeds PROPERTIES COST 20)
   set_tests_properties(simulation_seeds PROPERTIES COST 180)
   add_test(NAME simulation_fresh_seeds COMMAND cluster_simulation --fresh-seeds=300)

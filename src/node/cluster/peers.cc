@@ -94,7 +94,11 @@ void Peers::watch(cluster::DataCalls& calls, ClusterReports::Options options) {
   clock_check_ = log_.problems().add_scoped(std::bind_front(&Peers::check_clock, this));
   watch_store();
   // Until then nothing is hidden for its age. The others answer at once, if they are there.
-  for (const auto end = cluster::in(kClockTimeout); !clock_.is_known() && base::steady_now() < end;)
+  // Only a registered node records the time, and a new cluster believes any jump before that.
+  const auto can_record_time = [this] {
+    return clock_.is_known() && metadata::find_node(*metadata_.state(), config_.cluster.node_id);
+  };
+  for (const auto end = cluster::in(kClockTimeout); !can_record_time() && base::steady_now() < end;)
     base::sleep_for(kClockLook);
   feature_levels_ = std::make_unique<FeatureLevels>(metadata_, *reports_, log_.at(Severity::kInfo));
   retention_->start();
