@@ -31,7 +31,7 @@ std::int64_t next_due_ns(const Snapshot& snapshot) {
 
 RetentionManager::RetentionManager(Options options)
     : options_(std::move(options)),
-      clock_(options_.clock, options_.last_run_ns),
+      clock_(options_.clock, options_.knows_time, options_.last_run_ns),
       own_(options_.rules),
       has_period_(options_.has_period),
       grace_(options_.grace) {}

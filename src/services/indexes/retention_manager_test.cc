@@ -195,6 +195,25 @@ TEST_F(RetentionManagerTest, StartsFromTheLastRunOrTheNewestEventsWithoutARecord
   EXPECT_EQ(expiry_time(), 5h);
 }
 
+TEST_F(RetentionManagerTest, NoticesAJumpBetweenTheFirstAgreedTimeAndItsRecord) {
+  bool is_agreed = false;
+  manager_.emplace(RetentionManager::Options{
+      .metadata = metadata_, .clock = clock_, .grace = 24h, .knows_time = [&] {
+        return is_agreed;
+      }});
+  shift_clock(-9000h);  // This machine's own clock, which the others outvote.
+  EXPECT_FALSE(manager_->now().is_known);
+  shift_clock(9000h);
+  is_agreed = true;
+  EXPECT_EQ(expiry_time(), 0h);
+  EXPECT_EQ(manager_->snapshot().time.ahead_ns, 0);
+  shift_clock(720h);
+  manager_->record();
+  EXPECT_EQ(expiry_time(), 0h);
+  restart("7d");
+  EXPECT_EQ(expiry_time(), 0h);
+}
+
 TEST_F(RetentionManagerTest, GivesWholeUndoPeriodsToWhatBeganUnderAWrongClock) {
   restart("0", true);
   for (const std::chrono::hours error : {720h, 3h, -3h, -720h}) {

@@ -64,8 +64,10 @@ std::vector<metadata::RecordChange> put_trusted_time(const metadata::State& stat
   return changes;
 }
 
-TrustedClock::TrustedClock(const base::Clock& clock, std::optional<std::int64_t> last_run_ns)
+TrustedClock::TrustedClock(const base::Clock& clock, std::function<bool()> knows_time,
+                           std::optional<std::int64_t> last_run_ns)
     : clock_(clock),
+      knows_time_(std::move(knows_time)),
       origin_(last_run_ns ? Origin::kLastRun : Origin::kNone),
       start_{.trusted_ns = std::max<std::int64_t>(last_run_ns.value_or(0), 0)},
       started_(clock.monotonic()) {}
@@ -89,8 +91,11 @@ ClockReading TrustedClock::read(const metadata::State& state) {
 void TrustedClock::adopt(const metadata::State& state) {
   metadata::RecordPtr record = state.records.find(kClockKind, kRunningName);
   if (record == nullptr) record = state.records.find(kClockKind, kDurableName);
-  if (record == nullptr && origin_ == Origin::kNone && !state.segments.empty())
+  if (record == nullptr && origin_ < Origin::kEvents && !state.segments.empty())
     start_from(Origin::kEvents, {.trusted_ns = newest_segments_time_ns(state.segments)});
+  // A new cluster can acknowledge events before its first record is stored.
+  if (record == nullptr && origin_ == Origin::kNone && knows_time_())
+    start_from(Origin::kFirstReading, {.trusted_ns = std::max<std::int64_t>(clock_.wall_ns(), 0)});
   if (record == nullptr || record->revision <= revision_) return;
   revision_ = record->revision;
   fault_.reset();

@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <vector>
 
@@ -34,19 +35,21 @@ std::vector<metadata::RecordChange> put_trusted_time(const metadata::State& stat
 class TrustedClock {
  public:
   // Without a record, trusted time starts at `last_run_ns`, else at the newest segments' events,
-  // else at the wall clock.
-  TrustedClock(const base::Clock& clock, std::optional<std::int64_t> last_run_ns);
+  // else at the first reading of the wall clock for which `knows_time` holds.
+  TrustedClock(const base::Clock& clock, std::function<bool()> knows_time,
+               std::optional<std::int64_t> last_run_ns);
 
   // Call it every second or so: running time counts from when a record is first seen.
   ClockReading read(const metadata::State& state) EXCLUDES(mutex_);
 
  private:
-  enum class Origin : std::uint8_t { kNone, kEvents, kLastRun, kRecord };
+  enum class Origin : std::uint8_t { kNone, kFirstReading, kEvents, kLastRun, kRecord };
 
   void adopt(const metadata::State& state) REQUIRES(mutex_);
   void start_from(Origin origin, const retention::TrustedTime& time) REQUIRES(mutex_);
 
   const base::Clock& clock_;
+  const std::function<bool()> knows_time_;
   base::Mutex mutex_;
   Origin origin_ GUARDED_BY(mutex_);
   retention::TrustedTime start_ GUARDED_BY(mutex_);
