@@ -105,7 +105,7 @@ class Model {
   const std::vector<Deletion>& deletions() const { return deletions_; }
   void set_retention(const std::string& index, Time period) { retention_[index] = period; }
 
-  // Every flush stores its ids, and every node can fetch them: no lost log excuses a doubling.
+  // Every flush stores its ids, and the bucket keeps them: no lost log excuses a doubling.
   void rely_on_ids_in_bucket() { has_ids_in_bucket_ = true; }
 
   // `attempt_began_at`: copies that were destroyed before it may have been written again.

@@ -46,11 +46,7 @@ World::World(const Plan& plan, Scheduler& scheduler, Journal& journal)
   model_.set_retention("main", std::chrono::days(7));
   model_.set_retention("medium", std::chrono::days(2));
   model_.set_retention("brief", 1h);
-  constexpr std::array kHindersIds{Action::kBucketOutage, Action::kBadBucket, Action::kLoseObject,
-                                   Action::kSlowDisk,     Action::kFullDisk,  Action::kFailWrite,
-                                   Action::kFailSync,     Action::kPartition};
-  if (!plan.starts_at_floor &&
-      std::ranges::none_of(kHindersIds, std::bind_front(&Plan::has, &plan)))
+  if (!plan.starts_at_floor && !plan.has(Action::kBadBucket) && !plan.has(Action::kLoseObject))
     model_.rely_on_ids_in_bucket();
   bucket_.on_removal = [this](const std::string& key) { check_removal(key); };
   for (const char* name :

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "consensus/metadata/id_runs.h"
 #include "storage/store/tail.h"
 
 namespace lynxdb::storage {
@@ -20,6 +21,16 @@ Error led_elsewhere(PartitionId partition) {
   return Error{ErrorCode::kUnavailable,
                fmt::format("this node does not lead partition {}", partition.value()),
                "retry with the same batch id"};
+}
+
+Error ids_unavailable(const std::string& why) {
+  return {ErrorCode::kUnavailable, "retry ids: " + why,
+          "retry with the same batch id; check the disk and the object store"};
+}
+
+bool has_client_ids(const AppendRequest& request) {
+  return !request.event_ids.empty() ||
+         (!request.batch_id.empty() && !base::parse_generated_id(request.batch_id));
 }
 
 Error too_many_ids() {
@@ -127,9 +138,7 @@ Appended all_known(const AppendRequest& request, PendingAppend& pending) {
 
 Admission Tail::admit(const AppendRequest& request, std::optional<Error> overload,
                       const Then& then) {
-  const bool has_own_ids =
-      !request.event_ids.empty() ||
-      (!request.batch_id.empty() && !base::parse_generated_id(request.batch_id));
+  const bool has_own_ids = has_client_ids(request);
   for (;;) {
     IdRunFilesPtr runs;
     {
@@ -141,8 +150,7 @@ Admission Tail::admit(const AppendRequest& request, std::optional<Error> overloa
     const Result<DedupWindows> archived = runs->find(request, ids_known_since_ns(options_));
     if (!archived) {
       Admission failed;
-      failed.answer = Error{ErrorCode::kUnavailable, "retry ids: " + archived.error().message,
-                            "retry with the same batch id; check the disk and the object store"};
+      failed.answer = ids_unavailable(archived.error().message);
       return failed;
     }
     const base::MutexLock lock(mutex_);
@@ -162,6 +170,12 @@ Admission Tail::decide(const AppendRequest& request, const DedupWindows& archive
   if (partition->has_queued_cut()) {
     if (then) partition->wait_for_cut(then);
     admission.waits = true;
+    return admission;
+  }
+  // With the logs lost, only a run that is still in the bucket can tell a retry from a new batch.
+  if (id_runs_->end_of(request.partition) < partition->ids_start() && has_client_ids(request) &&
+      id_runs_->revision != metadata_.state()->records.revision(metadata::kIdRunKind)) {
+    admission.answer = ids_unavailable("they are not downloaded yet");
     return admission;
   }
   PendingAppend& pending = admission.pending;

@@ -108,11 +108,11 @@ void IdArchive::start(bool has_log) { load(!has_log, !has_log); }
 void IdArchive::load(bool downloads, bool is_starting_empty) {
   const metadata::StatePtr state = metadata_.state();
   const std::uint64_t revision = state->records.revision(metadata::kIdRunKind);
-  if (revision == loaded_revision_ || revision == 0) return;
+  if (revision == runs_->revision || revision == 0) return;
   // After a failure, the earlier runs stay: the missing one may be what they were merged into.
   const auto loaded = std::make_shared<IdRunFiles>(*runs_);
   report(try_load(*state, downloads, *loaded));
-  loaded->is_partial = revision != loaded_revision_ && (is_starting_empty || loaded->is_partial);
+  loaded->is_partial = revision != loaded->revision && (is_starting_empty || loaded->is_partial);
   runs_ = loaded;
   tail_.set_id_runs(runs_);
 }
@@ -140,7 +140,7 @@ Result<> IdArchive::try_load(const metadata::State& state, bool downloads, IdRun
   if (!is_whole) return {};
   std::erase_if(loaded.by_name, [&](const auto& run) { return !names.contains(run.first); });
   for (const auto& [id, partition] : state.partitions) loaded.ends[id] = partition.flushed_offset;
-  loaded_revision_ = state.records.revision(metadata::kIdRunKind);
+  loaded.revision = state.records.revision(metadata::kIdRunKind);
   for (const std::string& name : TRY(files.list(directory)))
     if (!names.contains(name)) TRY(files.remove(directory + "/" + name));
   return {};

@@ -56,7 +56,6 @@ class IdArchive {
   metadata::MetadataStore& metadata_;
   Tail& tail_;
   IdRunFilesPtr runs_ = std::make_shared<const IdRunFiles>();
-  std::optional<std::uint64_t> loaded_revision_;
   std::vector<metadata::IdRun> lost_;
   base::Clock::Monotonic retry_at_{};
   base::Clock::Monotonic tidy_at_{};  // Or when the runs change.

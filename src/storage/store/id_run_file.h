@@ -50,8 +50,10 @@ class IdRunFile {
 struct IdRunFiles {
   std::map<std::string, std::shared_ptr<const IdRunFile>> by_name;
   std::map<PartitionId, Offset> ends;  // They have the ids below these offsets.
+  std::uint64_t revision = 0;          // Of the runs' records, when all were last loaded.
   bool is_partial = false;             // A node that began without a log has yet to download some.
 
+  Offset end_of(PartitionId id) const { return ends.contains(id) ? ends.at(id) : 0; }
   // What they know of the request's ids, if it was appended at `since_ns` or later. Errors: kIo;
   // kUnavailable if partial.
   Result<DedupWindows> find(const AppendRequest& request, std::int64_t since_ns) const;

@@ -137,6 +137,7 @@ void PartitionLog::write(const replication::TruncateLog& cut) {
 void PartitionLog::write(const LogReset& reset) {
   base::reached<"log: reset to the flushed offset">();
   windows_ = reset.windows ? std::move(*reset.windows) : DedupWindows(dedup_);
+  ids_start_ = windows_.size() == 0 ? reset.start : 0;
   memtable_ = Memtable(reset.start);
   epochs_ = replication::EpochHistory(reset.epochs);
   log_start_ = high_watermark_ = reset.start;
@@ -147,7 +148,7 @@ void PartitionLog::write(const LogRemoved&) {
   windows_ = DedupWindows(dedup_);
   memtable_ = Memtable(0);
   epochs_ = {};
-  log_start_ = high_watermark_ = 0;
+  log_start_ = high_watermark_ = ids_start_ = 0;
 }
 
 void PartitionLog::remember(const PlacedBatch& batch) {

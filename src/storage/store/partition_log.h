@@ -47,6 +47,8 @@ class PartitionLog {
   Memtable& memtable() { return memtable_; }
   const Memtable& memtable() const { return memtable_; }
   const DedupWindows& windows() const { return windows_; }
+  // A reset that came without ids left memory with none of those below this offset.
+  Offset ids_start() const { return ids_start_; }
   // Of the batches below `end`: the ids beyond the limit, and those from before `time_ns`.
   void shed_ids(Offset end, std::int64_t time_ns = 0) {
     for (DedupWindow* window : {&windows_.batches, &windows_.events}) {
@@ -140,6 +142,7 @@ class PartitionLog {
   Memtable memtable_;
   replication::EpochHistory epochs_;
   DedupWindows windows_;
+  Offset ids_start_ = 0;
   std::size_t queued_ = 0;
   std::size_t queued_cuts_ = 0;  // Truncations, resets and removals among them.
   std::unordered_map<DedupKey, InFlight, DedupKeyHash> in_flight_;

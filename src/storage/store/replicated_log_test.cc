@@ -8,6 +8,7 @@
 
 #include <thread>
 
+#include "consensus/metadata/id_runs.h"
 #include "platform/base/random_id.h"
 #include "storage/store/partition_log.h"
 #include "storage/store/replicated_testing.h"
@@ -440,6 +441,37 @@ TEST(ReplicatedReset, StartsAnewWithTheIdsOfWhatIsBelow) {
   EXPECT_TRUE(follower.send(retry_of({"b", "c"}, "two")).get()->duplicate);
   follower.append_and_commit({"x"}, "x");
   EXPECT_THAT(follower.ids(), ElementsAre("b", "c", "x"));
+}
+
+TEST(ReplicatedReset, WithoutIdsTakesNoRetryUntilTheFlushedOnesAreDownloaded) {
+  ClusterNode lost;
+  ClusterNode node;
+  const LeaderEpoch epoch = lost.row().leader_epoch;
+  for (ClusterNode* one : {&lost, &node})
+    one->propose(metadata::RaiseFeatureLevel{base::FeatureLevel::kLevel11});
+  lost.lead(epoch);
+  lost.append_and_commit({"a", "b"}, "one");
+  lost.replicator->flushable_now[kOnly] = {epoch, {0, 2}};
+  ASSERT_TRUE(lost.store->flush_now());
+  const metadata::StatePtr flushed = lost.metadata->state();
+  const metadata::IdRun run = metadata::id_runs(flushed->records).at(0);
+  metadata::SegmentEntry segment = *flushed->segments.begin()->second;
+  segment.id = {};
+  node.propose(metadata::CommitFlush{{{kOnly, epoch, 0, 2}}, {segment}, {put_id_run(run)}});
+  node.log().apply(node.metadata->state());
+
+  node.change_and_wait({kOnly, 1, ResetLog{2, {}, nullptr}});
+  node.lead(epoch + 1, 2);
+  auto early = node.send(retry_of({"a", "b"}, "one"));
+  ASSERT_FALSE(is_open(early));
+  EXPECT_EQ(early.get().error().code, ErrorCode::kUnavailable);
+  node.append_and_commit({"without an id"});
+
+  const auto bytes = lost.objects->get(run.object_key, {.offset = 0, .size = run.size_bytes});
+  ASSERT_TRUE(node.objects->put(run.object_key, bytes.value()));
+  ASSERT_TRUE(node.store->flush_now());
+  EXPECT_TRUE(node.send(retry_of({"a", "b"}, "one")).get()->duplicate);
+  node.append_and_commit({"c"}, "two");
 }
 
 // --- Reading back --------------------------------------------------------------------------------

@@ -198,9 +198,7 @@ void Tail::forget_oldest_ids() {
   const auto shed = [&](std::int64_t before_ns) REQUIRES(mutex_) {
     std::size_t ids = 0;
     for (auto& [id, log] : partitions_) {
-      const auto archived = id_runs_->ends.find(id);
-      const Offset end = archived == id_runs_->ends.end() ? 0 : archived->second;
-      log.shed_ids(archives ? end : log.log_end(), before_ns);
+      log.shed_ids(archives ? id_runs_->end_of(id) : log.log_end(), before_ns);
       ids += log.windows().size();
     }
     has_too_many_ids_ = archives && ids > dedup_.total_max;
