@@ -113,7 +113,7 @@ void check_local_node(Report& report) {
     report.checks.push_back(
         {"node", Verdict::kWarning,
          is_running
-             ? "a process is using data_dir, but could not be asked: follow the row `server`, "
+             ? "a process is using data_dir, but could not be asked: see the `server` row, "
                "or stop the process and run doctor again"
              : is_running.error().message + "; run doctor as the server's user"});
   }
