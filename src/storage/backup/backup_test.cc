@@ -146,7 +146,9 @@ class SilentStore final : public io::testing::ForwardingObjectStore {
     if (++changes == 1) return change();
     while (!time_passes) std::this_thread::yield();
     for (int tenths = 0; tenths < 8400 && !base::must_stop(); ++tenths) {
+      const std::int64_t wall_ns = clock_.wall_ns();
       clock_.advance(std::chrono::milliseconds(100));
+      clock_.set_wall_ns(wall_ns - 1'000'000'000);  // The waits must not depend on it.
       std::this_thread::sleep_for(std::chrono::milliseconds(1));
     }
     if (base::must_stop()) ++given_up;

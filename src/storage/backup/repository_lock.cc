@@ -13,13 +13,11 @@ namespace {
 
 constexpr std::int64_t kLockExpiryNs = std::chrono::nanoseconds(RepositoryLock::kExpiry).count();
 constexpr std::chrono::seconds kLockRenewal{30};
-constexpr std::int64_t kPatienceNs = 10'000'000'000;
+constexpr std::chrono::seconds kPatience{10};
 
 // A lock that stays expires, so it is not worth the minutes that the store's retries can take.
 void try_remove_lock(io::ObjectStore& store, const std::string& key, const base::Clock& clock) {
-  const auto is_late = [&, end_ns = clock.wall_ns() + kPatienceNs] {
-    return clock.wall_ns() >= end_ns;
-  };
+  const auto is_late = [&, end = clock.monotonic() + kPatience] { return clock.monotonic() >= end; };
   const base::StopScope scope(is_late);
   (void)store.remove(std::span(&key, 1));
 }
@@ -34,7 +32,7 @@ RepositoryLock::RepositoryLock(io::ObjectStore& store, Mode mode, const base::Cl
 
 RepositoryLock::~RepositoryLock() {
   // Not at once: a renewal that is cut off may arrive after the removal, and leave the lock behind.
-  give_up_ns_ = clock_.wall_ns() + kPatienceNs;
+  give_up_at_ = clock_.monotonic() + kPatience;
   renewal_.stop();
   try_remove_lock(store_, key_, clock_);
 }
@@ -69,13 +67,14 @@ Result<> RepositoryLock::check_rivals(Mode mode) {
 }
 
 void RepositoryLock::renew() {
-  const auto is_late = [this] { return clock_.wall_ns() >= give_up_ns_; };
+  const auto is_late = [this] { return clock_.monotonic() >= give_up_at_.load(); };
   const base::StopScope scope(is_late);
   const std::int64_t now_ns = clock_.wall_ns();
   if (check() && store_.put(key_, "") && check()) renewed_ns_ = now_ns;
 }
 
 Result<> RepositoryLock::check() const {
+  // Monotonic time stands still during a suspend, while the lock ages in the store.
   if (clock_.wall_ns() - renewed_ns_ < kLockExpiryNs / 2) return {};
   return Error{ErrorCode::kConflict, "the lock on the backup location could not be renewed",
                "run the command again to resume"};

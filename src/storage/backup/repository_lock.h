@@ -40,7 +40,8 @@ class RepositoryLock {
   const base::Clock& clock_;
   const std::string key_;
   std::atomic<std::int64_t> renewed_ns_;
-  std::atomic<std::int64_t> give_up_ns_{INT64_MAX};  // When a renewal is no longer waited for.
+  // When a renewal is no longer waited for.
+  std::atomic<base::Clock::Monotonic> give_up_at_{base::Clock::Monotonic::max()};
   base::PeriodicThread renewal_;
 };
 
