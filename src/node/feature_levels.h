@@ -12,6 +12,7 @@
 #include "cluster/membership/metadata_engine.h"
 #include "node/cluster/cluster_reports.h"
 #include "platform/base/periodic_thread.h"
+#include "platform/base/problems.h"
 #include "platform/base/runtime.h"
 #include "server/metrics/cluster_status.h"
 
@@ -22,6 +23,9 @@ base::FeatureLevel wanted_level(std::uint64_t feature_level_max);
 
 // A warning when that setting came too late to hold `state` back, else "".
 std::string late_hold(const metadata::State& state, std::uint64_t feature_level_max);
+// The same as a problem, because the operator counts on a rollback that is no longer possible.
+void check_hold(const metadata::State& state, base::FeatureLevel wanted,
+                std::vector<base::Problem>& out);
 
 struct LevelOutlook {
   // That all nodes know and want: at least the one that the cluster has.

@@ -103,6 +103,16 @@ TEST_F(Outlook, ASettingThatComesTooLateIsSaid) {
   EXPECT_EQ(late_hold(state_, 0), "");
 }
 
+TEST_F(Outlook, OnlyASettingBelowTheLevelIsAProblem) {
+  std::vector<base::Problem> problems;
+  check_hold(state_, wanted_level(10), problems);
+  state_.feature_level = base::kNewestFeatureLevel;
+  check_hold(state_, wanted_level(0), problems);
+  EXPECT_THAT(problems, IsEmpty());
+  check_hold(state_, wanted_level(10), problems);
+  EXPECT_THAT(problems, ElementsAre(::testing::Field(&base::Problem::cause, "late_hold")));
+}
+
 TEST(WantedLevel, NoneAndTooMuchAreTheNewest) {
   EXPECT_EQ(wanted_level(0), base::kNewestFeatureLevel);
   EXPECT_EQ(wanted_level(10), kFloorFeatureLevel);

@@ -15,7 +15,7 @@ from pathlib import Path
 import pytest
 
 from backup_support import answers, cli, config_of, environment, send, status, unstarted, url
-from testbed import OUTAGE, await_true
+from testbed import OUTAGE, Deployment, await_true
 
 
 def run(db, *words):
@@ -304,3 +304,17 @@ def test_the_bundle_has_the_crash_but_no_secret_or_event(deploy):
     stop(db)
     db.settings["storage.s3_endpoint"] = "http://amy:canary@127.0.0.1:1"
     assert "storage.s3_endpoint: http://127.0.0.1:1" in bundle("stopped.tar.gz")[1]["settings.txt"]
+
+
+@pytest.mark.parametrize("count", [1, 3])
+def test_a_hold_that_came_too_late_is_a_problem_until_it_is_removed(binary, enter, count):
+    db = enter(Deployment(binary, count))
+
+    def cluster_status():
+        return json.loads(db.nodes[0].request("GET", "/api/v1/cluster/status")[1])["data"]
+
+    await_true("the newest level", lambda: cluster_status()["feature_level"] > 10)
+    db.reload({"cluster.feature_level_max": 10})
+    await_true("the problem", lambda: "feature_level_max has no effect" in doctor(db).get("late_hold", ""))
+    db.reload({"cluster.feature_level_max": 0})
+    await_true("its end", lambda: "late_hold" not in doctor(db))

@@ -91,7 +91,10 @@ void Peers::watch(cluster::DataCalls& calls, ClusterReports::Options options) {
   options.runs = std::bind_front(&Peers::runs, this);
   options.leads_metadata = std::bind_front(&Peers::leads_metadata, this);
   reports_ = std::make_unique<ClusterReports>(metadata_, calls, std::move(options));
-  clock_check_ = log_.problems().add_scoped(std::bind_front(&Peers::check_clock, this));
+  checks_ = log_.problems().add_scoped([this](std::vector<base::Problem>& out) {
+    check_clock(out);
+    check_hold(*metadata_.state(), wants_level_, out);
+  });
   watch_store();
   // Until then nothing is hidden for its age. The others answer at once, if they are there.
   // Only a registered node records the time, and a new cluster believes any jump before that.

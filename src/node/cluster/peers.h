@@ -67,7 +67,7 @@ class Peers {
   const std::unique_ptr<indexes::RetentionManager> retention_;
   std::unique_ptr<ClusterReports> reports_;
   std::unique_ptr<FeatureLevels> feature_levels_;
-  base::Problems::Registration clock_check_;
+  base::Problems::Registration checks_;
 };
 
 }  // namespace lynxdb::node

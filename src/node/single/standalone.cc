@@ -52,6 +52,7 @@ class Standalone final : public Instance {
 
   const Log log_;
   base::Problems problems_;
+  std::atomic<base::FeatureLevel> wants_level_{base::kNewestFeatureLevel};
   config::Duration shutdown_timeout_{};
   std::unique_ptr<storage::DataDirectory> data_;
   std::unique_ptr<ObjectStoreCheck> objects_check_;  // Null: they are in the data directory.
@@ -172,6 +173,9 @@ Result<> Standalone::open(config::ServerConfig config, StartOptions start) {
                                    .flush_and_mirror = std::bind_front(flush, true),
                                    .share_store = share_store},
                                   std::move(listener)));
+  problems_.add([this](std::vector<base::Problem>& out) {
+    check_hold(*data_->metadata().state(), wants_level_, out);
+  });
   problem_clock_.start([this] {
     problems_.current();
     return std::chrono::seconds(5);
@@ -194,7 +198,8 @@ Result<> Standalone::settle_level(const config::ServerConfig& config) {
   const std::uint64_t level_max = config.cluster.feature_level_max;
   if (const std::string late = late_hold(*data_->metadata().state(), level_max); !late.empty())
     log_(Severity::kWarning, late);
-  return raise_level_alone(data_->metadata(), wanted_level(level_max));
+  wants_level_ = wanted_level(level_max);
+  return raise_level_alone(data_->metadata(), wants_level_);
 }
 
 Result<> Standalone::reload(const config::ServerConfig& config) {
