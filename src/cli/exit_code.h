@@ -18,6 +18,7 @@ enum ExitCode : int {
   kExitTimeout = 5,      // Of a query.
   kExitEmpty = 6,        // No results and --fail-on-empty.
   kExitAccess = 7,       // The server wants a key, or another one.
+  kExitUndecided = 8,    // `verify --find` found nothing, but could not decode every file.
   kExitOtherTimeout = 124,
   kExitInterrupted = 130,
 };

@@ -214,7 +214,8 @@ def check_copies_elsewhere(db):
     assert table.suffix == ".lxt" and b"987654321987" not in table.read_bytes()
     assert "warning" not in lynxdb(db, "verify", "--find", "absent", table).stderr
     Path(db.directory, "cut.lxt").write_bytes(table.read_bytes()[:20])
-    assert "cut.lxt was not decoded" in lynxdb(db, "verify", "--find", "absent", "cut.lxt", code=1).stderr
+    assert "cut.lxt was not decoded" in lynxdb(db, "verify", "--find", "absent", "cut.lxt", code=8).stderr
+    assert table.name in lynxdb(db, "verify", "--find", "987654321987", "cut.lxt", table, code=1).stdout
 
 
 def check_refusals(db):

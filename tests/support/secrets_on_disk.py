@@ -12,5 +12,5 @@ def find_text(binary, text, *locations, flags=(), env=None):
     done = subprocess.run([binary, "verify", "--find", text, "--format", "ndjson", *flags, *map(str, locations)],
                           stdin=subprocess.DEVNULL, capture_output=True, text=True, env=env, timeout=300)
     found = [json.loads(line)["file"] for line in done.stdout.splitlines()]
-    assert done.returncode == (1 if found or "could not be decoded, so" in done.stderr else 0), done.stderr
+    assert done.returncode == (1 if found else 8 if "could not be decoded, so" in done.stderr else 0), done.stderr
     return found

@@ -15,12 +15,14 @@
 namespace lynxdb::cli {
 namespace {
 
+constexpr std::string_view kBucketScheme = "s3://";
+constexpr std::uint64_t kFindingsListedMax = 100'000;
+
 Result<> find_text_at(const Session& session, const std::string& location, const std::string& text,
                       const deletes::OnFile& report) {
-  constexpr std::string_view kBucket = "s3://";
-  if (!location.starts_with(kBucket))
+  if (!location.starts_with(kBucketScheme))
     return deletes::find_text_in_path(io::posix(), location, text, report);
-  const auto objects = TRY(open_bucket(session, location.substr(kBucket.size())));
+  const auto objects = TRY(open_bucket(session, location.substr(kBucketScheme.size())));
   return deletes::find_text_in_objects(*objects, text, report);
 }
 
@@ -30,28 +32,37 @@ int find_stored_text(const Session& session, const std::string& text) {
   if (session.arguments.positionals.empty() || text.empty())
     return wrong_arguments(session, kVerifyCommand,
                            "--find needs a text, and directories or s3://BUCKET/PREFIX to search");
-  std::vector<deletes::FileFinding> files;
-  const auto note = [&](const deletes::FileFinding& file) { files.push_back(file); };
-  for (const std::string& location : session.arguments.positionals) {
-    TRY(or_usage_error(session, find_text_at(session, location, text, note)));
-  }
+  std::uint64_t files = 0;
+  std::uint64_t found = 0;
+  std::uint64_t undecoded = 0;
   std::vector<std::string> rows;
-  for (const deletes::FileFinding& file : files) {
-    if (!file.has_text) continue;
+  deletes::DoubtfulFiles doubtful([&](const deletes::FileFinding& file) {
+    ++undecoded;
+    session.console.print("warning: " + file.name + " was not decoded: " + file.undecoded);
+  });
+  const auto note = [&](const deletes::FileFinding& file) {
+    ++files;
+    doubtful.add(file);
+    if (!file.has_text || ++found > kFindingsListedMax) return;
     event::JsonWriter out(rows.emplace_back());
     out.begin_object().member("file", file.name).member("format", file.format).end_object();
-  }
-  const std::vector<deletes::FileFinding> doubtful = deletes::doubtful_files(files);
-  for (const deletes::FileFinding& file : doubtful)
-    session.console.print("warning: " + file.name + " was not decoded: " + file.undecoded);
-  session.console.note(fmt::format("found the text in {} of {} files", rows.size(), files.size()));
-  if (!doubtful.empty())
+  };
+  // Buckets come last, so that cache blocks are seen before their objects.
+  for (const bool is_bucket : {false, true})
+    for (const std::string& location : session.arguments.positionals)
+      if (location.starts_with(kBucketScheme) == is_bucket)
+        TRY(or_usage_error(session, find_text_at(session, location, text, note)));
+  doubtful.finish();
+  session.console.note(fmt::format("found the text in {} of {} files", found, files));
+  if (found > rows.size())
+    session.console.print(fmt::format("warning: only the first {} are listed", rows.size()));
+  if (undecoded > 0)
     (void)command_error(
         session,
         fmt::format("{} of the {} files could not be decoded, so they may still hold the text",
-                    doubtful.size(), files.size()),
+                    undecoded, files),
         "for a cache block, also name the bucket that has its object");
-  if (rows.empty()) return doubtful.empty() ? kExitOk : kExitFailure;
+  if (rows.empty()) return undecoded == 0 ? kExitOk : kExitUndecided;
   const int code = print_rows(session, rows);
   return code == kExitOk ? kExitFailure : code;
 }

@@ -7,7 +7,8 @@
 
 namespace lynxdb::cli {
 
-// The locations are the positional arguments. Gives the exit code: 1 if the text was found.
+// The locations are the positional arguments. Gives the exit code: 1 if the text was found, or
+// else kExitUndecided if a file could not be decoded.
 int find_stored_text(const Session& session, const std::string& text);
 
 }  // namespace lynxdb::cli

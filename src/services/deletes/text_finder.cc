@@ -1,7 +1,6 @@
 #include "services/deletes/text_finder.h"
 
 #include <algorithm>
-#include <set>
 #include <utility>
 
 #include "consensus/metadata/records.h"
@@ -206,18 +205,20 @@ Result<> find_text_in_objects(io::ObjectStore& objects, std::string_view text,
   });
 }
 
-std::vector<FileFinding> doubtful_files(const std::vector<FileFinding>& files) {
+void DoubtfulFiles::add(const FileFinding& file) {
   // The last part of a key is a unique id, and the same under any prefix or directory.
-  const auto id_of = [](std::string_view name) { return name.substr(name.rfind('/') + 1); };
-  std::set<std::string_view> decoded;
-  for (const FileFinding& file : files)
-    if (file.undecoded.empty()) decoded.insert(id_of(file.name));
-  std::vector<FileFinding> doubtful;
-  for (const FileFinding& file : files)
-    if (!file.undecoded.empty() &&
-        (file.cached_key.empty() || !decoded.contains(id_of(file.cached_key))))
-      doubtful.push_back(file);
-  return doubtful;
+  const auto id_of = [](const std::string& name) { return name.substr(name.rfind('/') + 1); };
+  if (file.undecoded.empty())
+    blocks_.erase(id_of(file.name));
+  else if (file.cached_key.empty())
+    report_(file);
+  else
+    blocks_.emplace(id_of(file.cached_key), file);
+}
+
+void DoubtfulFiles::finish() {
+  for (const auto& [id, block] : blocks_) report_(block);
+  blocks_.clear();
 }
 
 }  // namespace lynxdb::deletes

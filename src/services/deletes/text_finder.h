@@ -2,10 +2,11 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
-#include <vector>
+#include <utility>
 
 #include "platform/base/result.h"
 #include "platform/io/file.h"
@@ -29,8 +30,18 @@ Result<> find_text_in_path(io::FileSystem& files, const std::string& path, std::
 Result<> find_text_in_objects(io::ObjectStore& objects, std::string_view text,
                               const OnFile& report);
 
-// The files that may hold the text unseen: the undecoded ones, except for cache blocks of an object
-// that was decoded whole.
-std::vector<FileFinding> doubtful_files(const std::vector<FileFinding>& files);
+// Reports the files that may hold the text unseen: the undecoded ones, except for cache blocks whose
+// object is decoded whole later. It keeps only those blocks, whose number the cache's size bounds.
+class DoubtfulFiles {
+ public:
+  explicit DoubtfulFiles(OnFile report) : report_(std::move(report)) {}
+
+  void add(const FileFinding& file);
+  void finish();  // Reports the blocks that are left.
+
+ private:
+  OnFile report_;
+  std::multimap<std::string, FileFinding> blocks_;  // By their object's id.
+};
 
 }  // namespace lynxdb::deletes

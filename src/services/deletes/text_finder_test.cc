@@ -79,18 +79,18 @@ TEST(TextFinder, APartOfAnObjectIsDoubtfulUnlessTheWholeWasDecoded) {
                          io::encode_block_prefix({key, segment.size()}, 0, segment.substr(0, 40)) +
                              segment.substr(0, 40));
   const auto doubtful = [&](const std::vector<std::string>& paths) {
-    std::vector<FileFinding> files;
-    const OnFile note = [&](const FileFinding& file) { files.push_back(file); };
+    std::vector<std::string> names;
+    DoubtfulFiles doubts([&](const FileFinding& file) { names.push_back(file.name); });
+    const OnFile note = [&](const FileFinding& file) { doubts.add(file); };
     for (const std::string& path : paths)
       EXPECT_TRUE(find_text_in_path(node.disk, path, "absent", note));
-    std::vector<std::string> names;
-    for (const FileFinding& file : doubtful_files(files)) names.push_back(file.name);
+    doubts.finish();
     return names;
   };
   EXPECT_THAT(doubtful({"block"}), ::testing::ElementsAre("block"));
   EXPECT_THAT(doubtful({"block", object}), ::testing::IsEmpty());
   node.disk.set_contents(object, segment.substr(0, segment.size() - 1));
-  EXPECT_THAT(doubtful({"block", object}), ::testing::ElementsAre("block", object));
+  EXPECT_THAT(doubtful({"block", object}), ::testing::ElementsAre(object, "block"));
 }
 
 TEST(TextFinder, FindsTextAcrossTheBoundaryOfTwoReads) {
