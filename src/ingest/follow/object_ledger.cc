@@ -1,6 +1,7 @@
 #include "ingest/follow/object_ledger.h"
 
 #include <algorithm>
+#include <set>
 #include <tuple>
 
 #include <fmt/format.h>
@@ -15,6 +16,7 @@ namespace lynxdb::follow {
 namespace {
 
 constexpr std::int64_t kDayNs = 86'400'000'000'000;
+constexpr std::int64_t kGoneObjectKeptNs = 30 * kDayNs;
 constexpr auto kRemedy =
     "start with a new --state-dir, and pass --since to skip what is already stored";
 
@@ -43,11 +45,14 @@ struct ObjectLedger::Listing {
   DayCounts forgotten;
   std::map<Id, s3::BucketObject> unknown;  // Due unless a shard has them.
   std::vector<Id> loaded;                  // For the shards.
+  std::set<Id> of_tidied_shard;
 };
 
 Result<ObjectLedger> ObjectLedger::open(Options options, io::FileSystem& files,
                                         const base::Clock& clock) {
   ObjectLedger ledger(std::move(options), files, clock);
+  // Runs that are too short for 256 scans must not all tidy the same shards.
+  ledger.tidied_shard_ = static_cast<std::uint8_t>(stable_hash(std::to_string(clock.wall_ns())));
   const auto saved =
       TRY(progress::load(files, ledger.options_.path, progress::read_old_ledger, kRemedy));
   if (!saved) return ledger;  // Saved by the first scan, so a failed start does not fix `since_ns`.
@@ -128,6 +133,8 @@ Result<ObjectLedger::Scan> ObjectLedger::scan(s3::BucketReader& bucket) {
     if (listing.loaded.size() > 10 * options_.remembered_max)
       TRY(move_to_shards(std::exchange(listing.loaded, {})));
   } while (!token.empty());
+  TRY(forget_gone(listing));
+  ++tidied_shard_;
   TRY(settle(listing));
   std::ranges::sort_heap(listing.scan.due, is_older);
   return std::move(listing.scan);
@@ -135,6 +142,7 @@ Result<ObjectLedger::Scan> ObjectLedger::scan(s3::BucketReader& bucket) {
 
 void ObjectLedger::observe(s3::BucketObject object, Listing& listing) {
   const Id id = id_of(progress_of(object));
+  if (shard_of(id.first) == tidied_shard_) listing.of_tidied_shard.insert(id);
   const bool is_wanted = options_.wants(object.key);
   if (const auto found = entries_.find(id); found != entries_.end()) {
     Entry& entry = found->second;
@@ -194,6 +202,25 @@ Result<> ObjectLedger::move_to_shards(std::vector<Id> ids) {
     TRY(progress::replace(*files_, shard_path(first), shard));
   }
   return {};
+}
+
+// Not at once: an object that is restored or uploaded again would be loaded twice.
+Result<> ObjectLedger::forget_gone(const Listing& listing) const {
+  const Id first{std::uint64_t{tidied_shard_} << 56U, 0};
+  const progress::Progress shard = TRY(read_shard(first));
+  const std::int64_t now_ns = clock_->wall_ns();
+  progress::Progress kept;
+  for (progress::Object object : shard.objects()) {
+    if (listing.of_tidied_shard.contains(id_of(object)))
+      object.clear_gone_ns();
+    else if (object.gone_ns() == 0)
+      object.set_gone_ns(now_ns);
+    else if (object.gone_ns() < now_ns - kGoneObjectKeptNs)
+      continue;
+    *kept.add_objects() = std::move(object);
+  }
+  if (kept.SerializeAsString() == shard.SerializeAsString()) return {};
+  return progress::replace(*files_, shard_path(first), kept);
 }
 
 Result<> ObjectLedger::settle(Listing& listing) {

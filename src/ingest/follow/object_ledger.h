@@ -2,6 +2,7 @@
 //
 // Neither keys nor dates tell the order of arrival, so every scan lists the whole prefix, and every
 // loaded object is remembered: the latest in memory, and the others in 256 files, by their hash.
+// Each scan tidies one of these, and forgets the objects that have been gone for 30 days.
 #pragma once
 
 #include <chrono>
@@ -73,6 +74,7 @@ class ObjectLedger {
   Result<progress::Progress> read_shard(const Id& id) const;
   Result<> look_up(Listing& listing) const;
   Result<> move_to_shards(std::vector<Id> ids);
+  Result<> forget_gone(const Listing& listing) const;
   Result<> settle(Listing& listing);
 
   Options options_;
@@ -84,6 +86,7 @@ class ObjectLedger {
   DayCounts forgotten_;
   std::map<Id, Entry> entries_;
   std::size_t unfinished_ = 0;
+  std::uint8_t tidied_shard_ = 0;
 };
 
 }  // namespace lynxdb::follow

@@ -1,6 +1,7 @@
 // Each object becomes due until it is done and never again, with bounded state, across crashes.
 #include "ingest/follow/object_ledger.h"
 
+#include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -106,6 +107,37 @@ TEST_F(Ledger, KnowsAnObjectOnDiskThatReturnsOrIsUploadedAgain) {
   EXPECT_THAT(load(), IsEmpty());
   put("a", 0s, "2");
   EXPECT_THAT(load(), ElementsAre("a"));
+}
+
+TEST_F(Ledger, ForgetsOnlyObjectsThatHaveBeenGoneFor30Days) {
+  const auto tidy_and_count = [&] {
+    ObjectLedger ledger = *open();
+    for (int i = 0; i < 256; ++i) EXPECT_THAT(ledger.scan(*this)->due, IsEmpty());
+    EXPECT_EQ(ledger.remembered(), 0U);
+    int on_disk = 0;
+    for (int i = 0; i < 256; ++i) {
+      const auto shard =
+          *progress::load(disk_, fmt::format("/objects-{:02x}", i), progress::read_old_ledger, "");
+      if (shard) on_disk += shard->objects_size();
+    }
+    return on_disk;
+  };
+  options_.remembered_max = 0;
+  for (const char* key : {"stays", "excluded", "returns", "goes", "goes too"}) put(key);
+  EXPECT_EQ(load().size(), 5U);
+  EXPECT_THAT(load(), IsEmpty());
+  options_.wants = [](const std::string& key) { return key != "excluded"; };
+  for (const char* key : {"returns", "goes", "goes too"}) objects_.erase(key);
+  EXPECT_EQ(tidy_and_count(), 5);
+  clock_.advance(29 * 24h);
+  put("returns");
+  EXPECT_EQ(tidy_and_count(), 5);
+  clock_.advance(2 * 24h);
+  objects_.erase("returns");
+  EXPECT_EQ(tidy_and_count(), 3);
+  options_.wants = [](const std::string&) { return true; };
+  put("returns");
+  EXPECT_THAT(load(), IsEmpty());
 }
 
 TEST_F(Ledger, TakesWhatAnOldLedgerOnlyCountedAsLoadedThroughCrashes) {
