@@ -130,6 +130,20 @@ def test_a_follower_keeps_long_lines_until_the_server_takes_them(client, server)
         {"bytes": size} for size in sorted(map(len, lines))]
 
 
+@pytest.mark.deployment(settings={"retention": 0, "ingest.max_fields_per_event": 20})
+def test_a_follower_keeps_lines_with_too_many_fields_until_the_server_takes_them(client, server):
+    widths = (2, 50, 3, 60, 4)
+    lines = [json.dumps({"width": width, **{f"f{n}": n for n in range(width)}}) for width in widths]
+    client.write({"a.log": "\n\n".join(lines).encode() + b"\n"}, "logs")
+    code, said = follow_until(client, server, "the narrow lines", lambda: server.count("*") == 3)
+    assert code == 1 and "2 lines are too long for the server" in said and "0 rejected" in said, said
+    (client.home / "logs/a.log").unlink()
+    server.restart({"ingest.max_fields_per_event": 100})
+    code, said = follow_until(client, server, "all lines", lambda: server.count("*") == 5)
+    assert code == 0, said
+    assert server.query("| sort width | table width") == [{"width": width} for width in sorted(widths)]
+
+
 @KEEP_ALL
 def test_a_follower_ends_with_1_while_a_file_is_damaged(client, server):
     client.write({"a.gz": gzip.compress(LINE)[:12], "b.log": LINE}, "logs")

@@ -43,6 +43,21 @@ std::vector<std::string_view> lines_over(std::string_view text, std::size_t byte
   return lines;
 }
 
+// The lines of at most `bytes_max` that are over another limit, such as that on fields. The server
+// counts events, so they can be told only if each line is one.
+std::vector<std::string_view> lines_too_large(std::string_view text, std::size_t bytes_max,
+                                              const BatchSender::Outcome& outcome) {
+  std::vector<std::string_view> found;
+  if (outcome.refused == 0) return found;
+  const std::vector<std::string_view> events = lines_over(text, 0);
+  if (events.size() != outcome.accepted + outcome.refused) return found;
+  for (const BatchSender::RefusedLine& line : outcome.lines)
+    if (line.code == "EVENT_TOO_LARGE" && line.number <= events.size() &&
+        (bytes_max == 0 || events[line.number - 1].size() <= bytes_max))
+      found.push_back(events[line.number - 1]);
+  return found;
+}
+
 }  // namespace
 
 FollowDelivery::FollowDelivery(Options options)
@@ -93,6 +108,7 @@ std::optional<FollowDelivery::Failure> FollowDelivery::attempt_part(const follow
     if (!too_long.empty() && !is_first_rejected &&
         event::is_blank({measured.data(), too_long[0].data()}))
       too_long.erase(too_long.begin());
+    too_long.append_range(lines_too_large(measured, bytes_max, *outcome));
     for (std::size_t i = 0; i < too_long.size(); ++i)
       if (auto failure = keep_long_line(batch, fmt::format("{}-{}", id, i), too_long[i]))
         return failure;
@@ -159,7 +175,8 @@ void FollowDelivery::resend_long_lines() {
 std::string FollowDelivery::long_lines_text() const {
   if (long_lines_.count() == 0) return "";
   return fmt::format(
-      "{} {} too long for the server, kept in {}, and sent once you raise ingest.max_line_bytes",
+      "{} {} too long for the server, kept in {}, and sent once you raise ingest.max_line_bytes or "
+      "ingest.max_fields_per_event",
       output::counted(long_lines_.count(), "line"), long_lines_.count() == 1 ? "is" : "are",
       long_lines_.pattern());
 }
