@@ -6,6 +6,7 @@ import signal
 import subprocess
 import sys
 import time
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "shippers"))
@@ -119,11 +120,21 @@ def check_many_different_fields(db):
     assert sorted(exported, key=lambda one: int(one["event"]["_id"])) == events
 
 
+def check_simultaneous_imports(db):
+    names = [f"e{n}" for n in range(2000)]
+    data = b"".join(line("race", name, **({"host": f"h{n % 7}"} if n % 2 else {})) for n, name in enumerate(names))
+    for _ in range(3):  # After a drop, the ids of the earlier rounds are still known.
+        with ThreadPoolExecutor(4) as pool:
+            list(pool.map(lambda size: lynxdb(db, "import", "--batch-size", str(size), data=data), [300, 500, 500, 2000]))
+        assert sorted(row["_id"] for row in db.query("FROM race | table _id | head 10000")) == sorted(names)
+        lynxdb(db, "indexes", "drop", "race", "--yes")
+
+
 signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
 with Deployment(sys.argv[1], 1, keys=True) as single, Deployment(sys.argv[1], 3, keys=True) as cluster:
     check_round_trip(single, cluster, "there")
     check_round_trip(cluster, single, "back")
     for deployment in [single, cluster]:
-        for check in [check_restrictions, check_bad_input, check_many_different_fields]:
+        for check in [check_restrictions, check_bad_input, check_many_different_fields, check_simultaneous_imports]:
             check(deployment)
             print("ok", len(deployment.nodes), check.__name__, flush=True)

@@ -20,6 +20,7 @@
 #include "ingest/core/parts.h"
 #include "server/ingest/ingest_request.h"
 #include "server/query/internal_query.h"
+#include "services/auth/caller.h"
 
 namespace lynxdb::server {
 namespace {
@@ -87,7 +88,8 @@ Result<std::vector<std::uint32_t>> rows_not_stored(queries::QueryContext& contex
 class ExactImport : public std::enable_shared_from_this<ExactImport> {
  public:
   ExactImport(Api& api, ExchangePtr exchange, ingest::LinesDone done)
-      : ingester_(api.ingest),
+      : query_(api.query),
+        ingester_(api.ingest),
         limits_(ingester_.limits()),
         exchange_(std::move(exchange)),
         origin_(origin_of(exchange_->request())),
@@ -96,6 +98,14 @@ class ExactImport : public std::enable_shared_from_this<ExactImport> {
     ingest::observe(origin_.observer, done_);
   }
 
+  void submit() {
+    query_.submit_streaming(exchange_, std::chrono::nanoseconds(0),
+                            [self = shared_from_this()](queries::QueryContext& context) {
+                              self->round_ == 0 ? self->run(context) : self->look_again(context);
+                            });
+  }
+
+ private:
   void run(queries::QueryContext& context) {
     const auto body = unpacked(*exchange_, limits_.body_bytes_max, ingester_.counters());
     if (const auto* refusal = std::get_if<ApiError>(&body))
@@ -120,11 +130,23 @@ class ExactImport : public std::enable_shared_from_this<ExactImport> {
     rows_ = *std::move(rows);
     skipped_ = chunk.batch.rows() - rows_.size();
     refuse_future_events(chunk.batch, now_ns);
-    if (rows_.empty()) return finish({});
-    append(event::compact(chunk.batch.take(rows_)), now_ns);
+    events_ = std::move(chunk.batch);
+    // A lookup that cannot see every event would take a retry for an import after a delete.
+    trusts_lookup_ = context.caller() == nullptr || !context.caller()->is_filtered();
+    append(now_ns);
   }
 
- private:
+  // The ids of `rows_` were taken. Either another import has stored the events since the lookup, or
+  // they were deleted after an earlier one, and need new ids.
+  void look_again(queries::QueryContext& context) {
+    auto missing = rows_not_stored(context, as_stored_);
+    if (!missing) return exchange_->respond(error_response(query_error(missing.error())));
+    skipped_ += rows_.size() - missing->size();
+    for (std::uint32_t& row : *missing) row = rows_[row];
+    rows_ = *std::move(missing);
+    append(limits_.receipt_ns(context.now_ns()));
+  }
+
   Result<> label_and_check(event::EventBatch& batch, std::int64_t now_ns) const {
     TRY(ingest::parser_options(origin_, limits_, now_ns));  // Validates the index and batch id.
     for (const auto& [name, label] :
@@ -150,17 +172,19 @@ class ExactImport : public std::enable_shared_from_this<ExactImport> {
     report_.refuse({future}, ingest::Reason::kInvalid);
   }
 
-  void append(event::EventBatch events, std::int64_t now_ns) {
+  void append(std::int64_t now_ns) {
+    if (rows_.empty()) return finish({});
     ingest::IngestBatch batch;
-    // These ids catch a retry that overtakes its first attempt. The batch id alone cannot, because
-    // the lookup may leave different rows each time.
-    batch.event_ids = event_identities(events);
-    for (std::string& id : batch.event_ids) id += origin_.batch_id;
-    batch.batch = std::move(events);
+    batch.batch = event::compact(events_.take(rows_));
+    // All who find an event missing try the same ids in the same order, so only one stores it.
+    batch.event_ids = event_identities(batch.batch);
+    const std::string suffix = trusts_lookup_ ? std::to_string(round_) : origin_.batch_id;
+    for (std::string& id : batch.event_ids) id += suffix;
     auto [refusal, expired] = ingest::prepare_batch(ingester_, batch, origin_, now_ns);
     if (refusal) return done_({.refusal = std::move(refusal)});
     for (ingest::ExpiredRow& one : expired) one.row = rows_[one.row];
     report_.refuse_expired(expired, limits_);
+    as_stored_ = batch.batch;
     ingester_.append(std::move(batch),
                      [self = shared_from_this()](Result<ingest::Ingested> stored) {
                        if (!stored)
@@ -173,12 +197,20 @@ class ExactImport : public std::enable_shared_from_this<ExactImport> {
     for (ingest::RefusedRows& refused : stored.refused)
       for (std::uint32_t& row : refused.rows) row = rows_[row];
     report_.refuse(stored.refused);
+    if (trusts_lookup_ && !stored.duplicate_rows.empty()) {
+      as_stored_ = as_stored_.take(stored.duplicate_rows);
+      for (std::uint32_t& row : stored.duplicate_rows) row = rows_[row];
+      rows_ = std::move(stored.duplicate_rows);
+      ++round_;
+      return submit();
+    }
     ingest::LinesOutcome outcome = report_.outcome(limits_);
     if (const std::size_t skipped = skipped_ + stored.duplicate_rows.size(); skipped > 0)
       outcome.hints.push_back(fmt::format("{} of the events already existed: skipped", skipped));
     done_(outcome);
   }
 
+  HttpQueries& query_;
   ingest::Ingester& ingester_;
   const ingest::IngestLimits limits_;
   const ExchangePtr exchange_;
@@ -186,7 +218,11 @@ class ExactImport : public std::enable_shared_from_this<ExactImport> {
   ingest::LinesDone done_;
   ingest::LineReport report_;
   std::vector<std::uint32_t> rows_;  // Of the request's events, those that are appended.
+  event::EventBatch events_;
+  event::EventBatch as_stored_;  // `rows_` after the pipelines, which may mask a host or source.
   std::size_t skipped_ = 0;
+  std::uint64_t round_ = 0;
+  bool trusts_lookup_ = false;
 };
 
 }  // namespace
@@ -195,9 +231,7 @@ void import_exact_events(Api& api, const ExchangePtr& exchange, ingest::LinesDon
   // The work runs on the query pool, but the limits on ingest requests apply.
   if (const auto refusal = api.ingest.submit(exchange->request().client, [] {}))
     return exchange->respond(error_response(api_error(*refusal)));
-  api.query.submit_streaming(exchange, std::chrono::nanoseconds(0),
-                             [work = std::make_shared<ExactImport>(api, exchange, std::move(done))](
-                                 queries::QueryContext& context) { work->run(context); });
+  std::make_shared<ExactImport>(api, exchange, std::move(done))->submit();
 }
 
 }  // namespace lynxdb::server

@@ -1,7 +1,8 @@
 // Stores the lines of an exact export, except for events that are already stored.
 //
 // Those are found by a query, because deduplication ids would not do: they expire, a large import
-// evicts its own, the original events have none, and they outlive a dropped index.
+// evicts its own, the original events have none, and they outlive a dropped index. Ids only
+// decide between imports that find the same event missing at the same time.
 #pragma once
 
 #include "ingest/core/lines.h"
