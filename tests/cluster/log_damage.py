@@ -352,9 +352,14 @@ def salvages_after_an_election_among_torn_logs(binary):
         first = cluster.nodes[0]
         assert first.request("POST", "/api/v1/ingest", "\n".join(again),
                              {"Content-Type": "application/x-ndjson"})[0] == 200
+        location = f"{first.directory}/backups"
+        said = scene.lynxdb(first, "backup", "create", location, code=1)
+        assert f"was saved, but lacks {len(lost)} salvaged events" in said, said
+        scene.lynxdb(first, "backup", "create", location, "--accept-loss")
         for _ in range(2):
             scene.lynxdb(first, "cluster", "salvage", "restore")
             scene.check("after the restore")
+        scene.lynxdb(first, "backup", "create", location)
 
 
 def discards_salvaged_events_for_good(binary):

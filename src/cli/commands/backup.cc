@@ -13,6 +13,7 @@
 #include "cli/remote/server_call.h"
 #include "cli/remote/server_target.h"
 #include "consensus/metadata/live_objects.h"
+#include "node/cluster/salvage_records.h"
 #include "platform/base/mutex.h"
 #include "platform/base/percent_encoding.h"
 #include "platform/base/random_id.h"
@@ -93,6 +94,16 @@ class SourceDamage {
   std::atomic<std::uint64_t> confirmed_{0};
 };
 
+// Acknowledged events that are only on one node's disk, and that the operator has not given up.
+Result<std::uint64_t> salvaged_events(const metadata::State& state) {
+  std::uint64_t events = 0;
+  for (const node::SalvageRecord& record : TRY(node::salvage_records(state)))
+    if (record.decision != node::SalvageRecord::Decision::kDiscard &&
+        metadata::find_node(state, record.node) != nullptr)
+      events += record.file.offsets.size();
+  return events;
+}
+
 Result<backup::BackupInfo> copy_snapshot(RetryingClient& api, const std::string& snapshot,
                                          backup::Repository& repository, backup::Progress& progress,
                                          SourceDamage& damage, bool accept_loss) {
@@ -113,6 +124,13 @@ Result<backup::BackupInfo> copy_snapshot(RetryingClient& api, const std::string&
   auto added = repository.add(manifest, source, progress, [&](const backup::Object& object) {
     return damage.confirm(manifest.state, object.key) && accept_loss;
   });
+  // Only now, because no backup at all would put far more events at risk.
+  if (added && !accept_loss)
+    if (const std::uint64_t lacking = TRY(salvaged_events(manifest.state)); lacking > 0)
+      return Error{ErrorCode::kConflict,
+                   fmt::format("backup {} was saved, but lacks {}", added->id,
+                               output::counted(lacking, "salvaged event")),
+                   "run `lynxdb cluster salvage restore` and back up again, or add --accept-loss"};
   if (!added && damage.confirmed() > 0 && !accept_loss)
     added.error().suggestion =
         "run `lynxdb verify` to repair it, or add --accept-loss to back up everything else";
@@ -278,7 +296,7 @@ void declare_backup_flags(FlagSet& flags, Arguments& arguments) {
   auto& own = arguments.declare<BackupFlags>();
   flags.value("--keep", "N", own.keep, "create: then delete all but the newest N backups");
   flags.toggle("--accept-loss", own.accept_loss,
-               "create: leave out objects that are missing or damaged on the server");
+               "create: leave out salvaged events, and objects that are missing or damaged");
   flags.value("--id", "ID", own.backup_id, "the backup to verify (default: all) or delete");
   flags.toggle("--dry-run", arguments.dry_run, "show what would be deleted, and change nothing");
   flags.toggle("--yes,-y", arguments.yes, "delete: confirm");
