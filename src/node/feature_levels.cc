@@ -53,9 +53,10 @@ std::string late_hold(const metadata::State& state, std::uint64_t feature_level_
 void check_hold(const metadata::State& state, FeatureLevel wanted,
                 std::vector<base::Problem>& out) {
   if (std::string late = late_hold(state, number_of(wanted)); !late.empty())
-    out.push_back({.cause = "late_hold",
-                   .message = std::move(late),
-                   .advice = "remove the setting; going back needs a backup from before the upgrade"});
+    out.push_back(
+        {.cause = "late_hold",
+         .message = std::move(late),
+         .advice = "remove the setting; going back needs a backup from before the upgrade"});
 }
 
 LevelOutlook look_ahead(const metadata::State& state, const ReportsByNode& reports,

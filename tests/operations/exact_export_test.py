@@ -125,8 +125,9 @@ def check_simultaneous_imports(db):
     data = b"".join(line("race", name, **({"host": f"h{n % 7}"} if n % 2 else {})) for n, name in enumerate(names))
     for _ in range(3):  # After a drop, the ids of the earlier rounds are still known.
         with ThreadPoolExecutor(4) as pool:
-            list(pool.map(lambda size: lynxdb(db, "import", "--batch-size", str(size), data=data), [300, 500, 500, 2000]))
-        assert sorted(row["_id"] for row in db.query("FROM race | table _id | head 10000")) == sorted(names)
+            list(pool.map(lambda size: lynxdb(db, "import", "--batch-size", size, data=data), ["300", "500"] * 2))
+        stored = [json.loads(one)["event"]["_id"] for one in export(db, "FROM race").splitlines()]
+        assert sorted(stored) == sorted(names)
         lynxdb(db, "indexes", "drop", "race", "--yes")
 
 

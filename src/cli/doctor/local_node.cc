@@ -112,10 +112,9 @@ void check_local_node(Report& report) {
   } else if (!has_answer) {
     report.checks.push_back(
         {"node", Verdict::kWarning,
-         is_running
-             ? "a process is using data_dir, but could not be asked: see the `server` row, "
-               "or stop the process and run doctor again"
-             : is_running.error().message + "; run doctor as the server's user"});
+         is_running ? "a process is using data_dir, but could not be asked: see the `server` row, "
+                      "or stop the process and run doctor again"
+                    : is_running.error().message + "; run doctor as the server's user"});
   }
 }
 

@@ -30,8 +30,9 @@ Result<> find_text_in_path(io::FileSystem& files, const std::string& path, std::
 Result<> find_text_in_objects(io::ObjectStore& objects, std::string_view text,
                               const OnFile& report);
 
-// Reports the files that may hold the text unseen: the undecoded ones, except for cache blocks whose
-// object is decoded whole later. It keeps only those blocks, whose number the cache's size bounds.
+// Reports the files that may hold the text unseen: the undecoded ones, except for cache blocks
+// whose object is decoded whole later. It keeps only those blocks, whose number the cache's size
+// bounds.
 class DoubtfulFiles {
  public:
   explicit DoubtfulFiles(OnFile report) : report_(std::move(report)) {}

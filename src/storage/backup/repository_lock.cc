@@ -17,7 +17,9 @@ constexpr std::chrono::seconds kPatience{10};
 
 // A lock that stays expires, so it is not worth the minutes that the store's retries can take.
 void try_remove_lock(io::ObjectStore& store, const std::string& key, const base::Clock& clock) {
-  const auto is_late = [&, end = clock.monotonic() + kPatience] { return clock.monotonic() >= end; };
+  const auto is_late = [&, end = clock.monotonic() + kPatience] {
+    return clock.monotonic() >= end;
+  };
   const base::StopScope scope(is_late);
   (void)store.remove(std::span(&key, 1));
 }
