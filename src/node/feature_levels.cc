@@ -42,21 +42,14 @@ FeatureLevel wanted_level(std::uint64_t feature_level_max) {
   return static_cast<FeatureLevel>(std::min(feature_level_max, newest));
 }
 
-std::string late_hold(const metadata::State& state, std::uint64_t feature_level_max) {
-  if (state.feature_level <= wanted_level(feature_level_max)) return "";
-  return fmt::format(
-      "the feature level is {} already, and levels never decrease: cluster.feature_level_max has "
-      "no effect",
-      number_of(state.feature_level));
-}
-
 void check_hold(const metadata::State& state, FeatureLevel wanted,
                 std::vector<base::Problem>& out) {
-  if (std::string late = late_hold(state, number_of(wanted)); !late.empty())
-    out.push_back(
-        {.cause = "late_hold",
-         .message = std::move(late),
-         .advice = "remove the setting; going back needs a backup from before the upgrade"});
+  if (state.feature_level <= wanted) return;
+  out.push_back({.cause = "late_hold",
+                 .message = fmt::format("the feature level is {} already, and levels never "
+                                        "decrease: cluster.feature_level_max has no effect",
+                                        number_of(state.feature_level)),
+                 .advice = "remove the setting; a rollback needs a backup of the old version"});
 }
 
 LevelOutlook look_ahead(const metadata::State& state, const ReportsByNode& reports,

@@ -21,9 +21,7 @@ namespace lynxdb::node {
 // `cluster.feature_level_max`, 0 for none, as a level.
 base::FeatureLevel wanted_level(std::uint64_t feature_level_max);
 
-// A warning when that setting came too late to hold `state` back, else "".
-std::string late_hold(const metadata::State& state, std::uint64_t feature_level_max);
-// The same as a problem, because the operator counts on a rollback that is no longer possible.
+// Adds a problem if that setting came too late to hold `state` back.
 void check_hold(const metadata::State& state, base::FeatureLevel wanted,
                 std::vector<base::Problem>& out);
 

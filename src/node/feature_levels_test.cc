@@ -96,13 +96,6 @@ TEST_F(Outlook, OneThatIsAloneIsHeldByItsSetting) {
   EXPECT_THAT(look_ahead_alone(state_).held_by, IsEmpty());
 }
 
-TEST_F(Outlook, ASettingThatComesTooLateIsSaid) {
-  EXPECT_EQ(late_hold(state_, 10), "");
-  state_.feature_level = base::kNewestFeatureLevel;
-  EXPECT_THAT(late_hold(state_, 10), HasSubstr("cluster.feature_level_max has no effect"));
-  EXPECT_EQ(late_hold(state_, 0), "");
-}
-
 TEST_F(Outlook, OnlyASettingBelowTheLevelIsAProblem) {
   std::vector<base::Problem> problems;
   check_hold(state_, wanted_level(10), problems);
@@ -110,7 +103,8 @@ TEST_F(Outlook, OnlyASettingBelowTheLevelIsAProblem) {
   check_hold(state_, wanted_level(0), problems);
   EXPECT_THAT(problems, IsEmpty());
   check_hold(state_, wanted_level(10), problems);
-  EXPECT_THAT(problems, ElementsAre(::testing::Field(&base::Problem::cause, "late_hold")));
+  ASSERT_THAT(problems, ElementsAre(::testing::Field(&base::Problem::cause, "late_hold")));
+  EXPECT_THAT(problems[0].message, HasSubstr("cluster.feature_level_max has no effect"));
 }
 
 TEST(WantedLevel, NoneAndTooMuchAreTheNewest) {

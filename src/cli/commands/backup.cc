@@ -94,16 +94,6 @@ class SourceDamage {
   std::atomic<std::uint64_t> confirmed_{0};
 };
 
-// Acknowledged events that are only on one node's disk, and that the operator has not given up.
-Result<std::uint64_t> salvaged_events(const metadata::State& state) {
-  std::uint64_t events = 0;
-  for (const node::SalvageRecord& record : TRY(node::salvage_records(state)))
-    if (record.decision != node::SalvageRecord::Decision::kDiscard &&
-        metadata::find_node(state, record.node) != nullptr)
-      events += record.file.offsets.size();
-  return events;
-}
-
 Result<backup::BackupInfo> copy_snapshot(RetryingClient& api, const std::string& snapshot,
                                          backup::Repository& repository, backup::Progress& progress,
                                          SourceDamage& damage, bool accept_loss) {
@@ -124,13 +114,17 @@ Result<backup::BackupInfo> copy_snapshot(RetryingClient& api, const std::string&
   auto added = repository.add(manifest, source, progress, [&](const backup::Object& object) {
     return damage.confirm(manifest.state, object.key) && accept_loss;
   });
-  // Only now, because no backup at all would put far more events at risk.
-  if (added && !accept_loss)
-    if (const std::uint64_t lacking = TRY(salvaged_events(manifest.state)); lacking > 0)
-      return Error{ErrorCode::kConflict,
-                   fmt::format("backup {} was saved, but lacks {}", added->id,
-                               output::counted(lacking, "salvaged event")),
-                   "run `lynxdb cluster salvage restore` and back up again, or add --accept-loss"};
+  // Salvaged events fail it only now, because no backup at all would put far more events at risk.
+  std::uint64_t lacking = 0;
+  for (const node::SalvageRecord& record : TRY(node::salvage_records(manifest.state)))
+    if (record.decision != node::SalvageRecord::Decision::kDiscard &&
+        metadata::find_node(manifest.state, record.node) != nullptr)
+      lacking += record.file.offsets.size();
+  if (added && lacking > 0 && !accept_loss)
+    return Error{ErrorCode::kConflict,
+                 fmt::format("backup {} was saved, but lacks {}", added->id,
+                             output::counted(lacking, "salvaged event")),
+                 "run `lynxdb cluster salvage restore` and back up again, or add --accept-loss"};
   if (!added && damage.confirmed() > 0 && !accept_loss)
     added.error().suggestion =
         "run `lynxdb verify` to repair it, or add --accept-loss to back up everything else";

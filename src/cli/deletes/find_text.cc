@@ -18,14 +18,6 @@ namespace {
 constexpr std::string_view kBucketScheme = "s3://";
 constexpr std::uint64_t kFindingsListedMax = 100'000;
 
-Result<> find_text_at(const Session& session, const std::string& location, const std::string& text,
-                      const deletes::OnFile& report) {
-  if (!location.starts_with(kBucketScheme))
-    return deletes::find_text_in_path(io::posix(), location, text, report);
-  const auto objects = TRY(open_bucket(session, location.substr(kBucketScheme.size())));
-  return deletes::find_text_in_objects(*objects, text, report);
-}
-
 }  // namespace
 
 int find_stored_text(const Session& session, const std::string& text) {
@@ -48,10 +40,15 @@ int find_stored_text(const Session& session, const std::string& text) {
     out.begin_object().member("file", file.name).member("format", file.format).end_object();
   };
   // Buckets come last, so that cache blocks are seen before their objects.
-  for (const bool is_bucket : {false, true})
-    for (const std::string& location : session.arguments.positionals)
-      if (location.starts_with(kBucketScheme) == is_bucket)
-        TRY(or_usage_error(session, find_text_at(session, location, text, note)));
+  for (const std::string& path : session.arguments.positionals)
+    if (!path.starts_with(kBucketScheme))
+      TRY(or_usage_error(session, deletes::find_text_in_path(io::posix(), path, text, note)));
+  for (const std::string& url : session.arguments.positionals) {
+    if (!url.starts_with(kBucketScheme)) continue;
+    const std::string place = url.substr(kBucketScheme.size());
+    const auto objects = TRY(or_usage_error(session, open_bucket(session, place)));
+    TRY(or_usage_error(session, deletes::find_text_in_objects(*objects, text, note)));
+  }
   doubtful.finish();
   session.console.note(fmt::format("found the text in {} of {} files", found, files));
   if (found > rows.size())

@@ -48,7 +48,6 @@ std::vector<std::string_view> lines_over(std::string_view text, std::size_t byte
 std::vector<std::string_view> lines_too_large(std::string_view text, std::size_t bytes_max,
                                               const BatchSender::Outcome& outcome) {
   std::vector<std::string_view> found;
-  if (outcome.refused == 0) return found;
   const std::vector<std::string_view> events = lines_over(text, 0);
   if (events.size() != outcome.accepted + outcome.refused) return found;
   for (const BatchSender::RefusedLine& line : outcome.lines)
@@ -108,7 +107,7 @@ std::optional<FollowDelivery::Failure> FollowDelivery::attempt_part(const follow
     if (!too_long.empty() && !is_first_rejected &&
         event::is_blank({measured.data(), too_long[0].data()}))
       too_long.erase(too_long.begin());
-    too_long.append_range(lines_too_large(measured, bytes_max, *outcome));
+    if (outcome->refused > 0) too_long.append_range(lines_too_large(measured, bytes_max, *outcome));
     for (std::size_t i = 0; i < too_long.size(); ++i)
       if (auto failure = keep_long_line(batch, fmt::format("{}-{}", id, i), too_long[i]))
         return failure;

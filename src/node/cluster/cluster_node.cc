@@ -266,10 +266,6 @@ void ClusterNode::reload(const config::ServerConfig& config) {
   copies_->store().set_compaction_rate_limit(config.storage.compaction_rate_limit_mb << 20U);
   membership_->set_balances(config.cluster.rebalance_enabled);
   peers_->set_wants_level(wanted_level(config.cluster.feature_level_max));
-  if (const std::string late =
-          late_hold(*membership_->metadata().state(), config.cluster.feature_level_max);
-      !late.empty())
-    log_.warn(late);
 }
 
 // The node stays a full member until its requests have ended and their events are flushed.

@@ -10,7 +10,6 @@
 #include "cluster/membership/waiting.h"
 #include "consensus/metadata/replication_policy.h"
 #include "node/cluster/cluster_settings.h"
-#include "node/feature_levels.h"
 #include "node/object_place.h"
 #include "storage/store/manifest/manifest.h"
 #include "storage/store/replicated_log.h"
@@ -68,8 +67,6 @@ void warn_of_fixed(const config::ServerConfig& config, const metadata::State& st
         "cluster.min_isr apply only to a new cluster; change them with `lynxdb cluster "
         "replication`",
         actual.replication_factor, actual.min_isr));
-  if (const std::string late = late_hold(state, config.cluster.feature_level_max); !late.empty())
-    log.warn(late);
 }
 
 Result<> HistoryCheck::finish() {

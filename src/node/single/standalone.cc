@@ -195,10 +195,7 @@ Result<> Standalone::check_history() {
 
 // Up to what the configuration allows.
 Result<> Standalone::settle_level(const config::ServerConfig& config) {
-  const std::uint64_t level_max = config.cluster.feature_level_max;
-  if (const std::string late = late_hold(*data_->metadata().state(), level_max); !late.empty())
-    log_(Severity::kWarning, late);
-  wants_level_ = wanted_level(level_max);
+  wants_level_ = wanted_level(config.cluster.feature_level_max);
   return raise_level_alone(data_->metadata(), wants_level_);
 }
 

@@ -170,25 +170,20 @@ Result<FileFinding> search_object(io::ObjectStore& objects, const io::ObjectInfo
   }
 }
 
-Result<> search_path(io::FileSystem& files, const std::string& path, std::string_view text,
-                     const OnFile& report) {
+}  // namespace
+
+Result<> find_text_in_path(io::FileSystem& files, const std::string& path, std::string_view text,
+                           const OnFile& report) {
   if (!TRY(files.status(path)).is_directory) {
     const BytesPtr bytes = TRY(segment::LocalByteSource::open(files, path));
     report(TRY(search_stored_bytes(path, bytes, &files, text)));
     return {};
   }
   for (const std::string& name : TRY(files.list(path))) {
-    Result<> searched = search_path(files, path + "/" + name, text, report);
+    Result<> searched = find_text_in_path(files, path + "/" + name, text, report);
     if (!searched && searched.error().code != ErrorCode::kNotFound) return searched;
   }
   return {};
-}
-
-}  // namespace
-
-Result<> find_text_in_path(io::FileSystem& files, const std::string& path, std::string_view text,
-                           const OnFile& report) {
-  return search_path(files, path, text, report);
 }
 
 Result<> find_text_in_objects(io::ObjectStore& objects, std::string_view text,
@@ -217,8 +212,7 @@ void DoubtfulFiles::add(const FileFinding& file) {
 }
 
 void DoubtfulFiles::finish() {
-  for (const auto& [id, block] : blocks_) report_(block);
-  blocks_.clear();
+  for (const auto& [id, block] : std::exchange(blocks_, {})) report_(block);
 }
 
 }  // namespace lynxdb::deletes
