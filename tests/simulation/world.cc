@@ -46,8 +46,7 @@ World::World(const Plan& plan, Scheduler& scheduler, Journal& journal)
   model_.set_retention("main", std::chrono::days(7));
   model_.set_retention("medium", std::chrono::days(2));
   model_.set_retention("brief", 1h);
-  if (!plan.starts_at_floor && !plan.has(Action::kBadBucket) && !plan.has(Action::kLoseObject))
-    model_.rely_on_ids_in_bucket();
+  if (!plan.starts_at_floor && !plan.has(Action::kLoseObject)) model_.rely_on_ids_in_bucket();
   bucket_.on_removal = [this](const std::string& key) { check_removal(key); };
   for (const char* name :
        {"backups restored", "erasures checked", "garbage checks", "losses accepted",

@@ -2,14 +2,19 @@
 set(LYNXDB_PYTHON /usr/bin/python3 CACHE FILEPATH "The Python, with pytest, that runs the tests")
 
 # lynxdb_pytest(NAME FILE [TIMEOUT SECONDS] [LABELS LABEL...] [ARGS PYTEST_ARGUMENT...])
-# Registers a pytest file of the current directory as the test NAME.
+# Registers a pytest file of the current directory as the test NAME. Under a sanitizer, a report from any
+# process fails it.
 function(lynxdb_pytest name file)
   cmake_parse_arguments(PARSE_ARGV 2 arg "" TIMEOUT "LABELS;ARGS")
   if(NOT arg_TIMEOUT)
     set(arg_TIMEOUT 600)
   endif()
-  add_test(NAME ${name} COMMAND "${LYNXDB_PYTHON}" -m pytest "${CMAKE_CURRENT_SOURCE_DIR}/${file}"
-    --lynxdb=$<TARGET_FILE:lynxdb> ${arg_ARGS})
+  set(command "${LYNXDB_PYTHON}" -m pytest)
+  if(LYNXDB_SANITIZE)
+    list(PREPEND command python3 "${CMAKE_SOURCE_DIR}/tests/cluster/sanitizer_reports.py")
+  endif()
+  add_test(NAME ${name} COMMAND ${command} "${CMAKE_CURRENT_SOURCE_DIR}/${file}" --lynxdb=$<TARGET_FILE:lynxdb>
+    ${arg_ARGS})
   set_tests_properties(${name} PROPERTIES TIMEOUT ${arg_TIMEOUT} LABELS "${arg_LABELS}" SKIP_RETURN_CODE 77
     ENVIRONMENT PYTEST_DISABLE_PLUGIN_AUTOLOAD=1)
 endfunction()
