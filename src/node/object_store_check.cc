@@ -64,12 +64,13 @@ void ObjectStoreCheck::ask() {
   const base::StopScope scope(asks);
   const auto answer = objects_.get(kObject, {.offset = 0, .size = 1});
   const base::MutexLock lock(mutex_);
+  const auto since = silence_ ? silence_->since : *asked_;
   asked_.reset();
   answered_.notify_all();
   if (answer || answer.error().code == ErrorCode::kNotFound) return silence_.reset();
   if (answer.error().code == ErrorCode::kCancelled) return;
   const std::int64_t since_ns = silence_ ? silence_->since_ns : asked_ns_;
-  silence_ = {.error = for_people(answer.error()), .since_ns = since_ns};
+  silence_ = {.error = for_people(answer.error()), .since_ns = since_ns, .since = since};
 }
 
 void ObjectStoreCheck::tell() {
@@ -93,8 +94,7 @@ std::optional<ObjectStoreCheck::Silence> ObjectStoreCheck::await_answer() const 
 std::optional<Error> ObjectStoreCheck::refusal() const {
   const auto silence = this->silence();
   if (!silence || silence->error.code != ErrorCode::kTimeout) return std::nullopt;
-  const std::chrono::nanoseconds lasts(base::real_clock().wall_ns() - silence->since_ns);
-  if (lasts < kLong) return std::nullopt;
+  if (base::steady_now() - silence->since < kLong) return std::nullopt;
   return Error{ErrorCode::kUnavailable,
                fmt::format("no access to {} ({})", name_, silence->error.message),
                silence->error.suggestion};
@@ -108,7 +108,8 @@ std::optional<ObjectStoreCheck::Silence> ObjectStoreCheck::silence() const {
   const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(waits).count();
   return Silence{
       .error = {ErrorCode::kTimeout, fmt::format("no answer for {} s", seconds), kAdvice},
-      .since_ns = asked_ns_};
+      .since_ns = asked_ns_,
+      .since = *asked_};
 }
 
 }  // namespace lynxdb::node

@@ -21,6 +21,7 @@ class ObjectStoreCheck {
   struct Silence {
     Error error;
     std::int64_t since_ns = 0;  // By people's clocks.
+    std::chrono::steady_clock::time_point since{};
   };
 
   // `name`: of the store, for people. Both must outlive it.

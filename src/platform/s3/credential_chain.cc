@@ -13,9 +13,8 @@ bool CredentialChain::is_valid() const {
 
 bool CredentialChain::wants_refresh() const {
   if (!is_valid()) return true;
-  const std::int64_t now_ns = clock_.wall_ns();
-  return current_->expires_ns && now_ns >= *current_->expires_ns - kRefreshAheadNs &&
-         now_ns >= no_refresh_before_ns_;
+  return current_->expires_ns && clock_.wall_ns() >= *current_->expires_ns - kRefreshAheadNs &&
+         clock_.monotonic() >= no_refresh_before_;
 }
 
 Result<Credentials> CredentialChain::get() {
@@ -32,11 +31,11 @@ Result<Credentials> CredentialChain::get() {
   if (fresh) {
     current_ = *fresh;
     refused_ = false;
-    no_refresh_before_ns_ = 0;
+    no_refresh_before_ = {};
     return fresh;
   }
   if (!is_valid()) return fresh;
-  no_refresh_before_ns_ = clock_.wall_ns() + kRetryAfterNs;
+  no_refresh_before_ = clock_.monotonic() + kRetryAfter;
   return *current_;
 }
 

@@ -17,7 +17,7 @@ class CredentialChain {
   // Refreshed so long before they expire; a failure is no harm until they do.
   static constexpr std::int64_t kRefreshAheadNs = 300'000'000'000;
   // After a failed refresh.
-  static constexpr std::int64_t kRetryAfterNs = 10'000'000'000;
+  static constexpr std::chrono::seconds kRetryAfter{10};
 
   // `clock` must outlive the chain.
   CredentialChain(std::vector<CredentialSource> sources, const base::Clock& clock)
@@ -44,7 +44,7 @@ class CredentialChain {
   std::optional<Credentials> current_ GUARDED_BY(mutex_);
   bool refused_ GUARDED_BY(mutex_) = false;
   bool refreshing_ GUARDED_BY(mutex_) = false;
-  std::int64_t no_refresh_before_ns_ GUARDED_BY(mutex_) = 0;
+  base::Clock::Monotonic no_refresh_before_ GUARDED_BY(mutex_){};
 };
 
 // Environment, profile, web identity, container, EC2 instance: AWS's order.
