@@ -102,6 +102,10 @@ Result<Pace> DeleteDriver::advance(metadata::Delete entry) {
   if (backup::is_expiry_paused(*parts_.metadata.state()))
     return Error{ErrorCode::kUnavailable, "nothing is erased while a restore is unfinished",
                  "run `lynxdb restore --finish`"};
+  // Otherwise it could neither finish nor be undone, and its index could not be searched.
+  if (auto matcher = scan::DeleteMatcher::compile(entry.filter); !matcher)
+    return Error{matcher.error().code, matcher.error().message,
+                 "run `lynxdb deletes " + entry.id + " --undo`, and delete with another filter"};
   metadata::Delete next = entry;
   next.phase = DeletePhase::kRewriting;
   return store(entry, next);

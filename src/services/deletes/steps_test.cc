@@ -11,6 +11,7 @@
 #include "consensus/metadata/immutable.h"
 #include "platform/base/sanitized_testing.h"
 #include "platform/base/stop_scope.h"
+#include "platform/base/utf8_encoding.h"
 #include "query/scan/stored_testing.h"
 #include "services/deletes/stored_labels.h"
 #include "services/deletes/testing.h"
@@ -102,6 +103,23 @@ TEST(DeleteSteps, HideTheEventsInEveryPhaseAndEndWithAReceipt) {
   EXPECT_THAT(node.finished, ElementsAre("d"));
   EXPECT_THAT(pending_deletes(*node.metadata->state()), IsEmpty());
   EXPECT_THAT(node.logged, IsEmpty());
+}
+
+TEST(DeleteSteps, LeaveADeleteUndoableWhosePatternIsRefused) {
+  NodeWithDelete node;
+  metadata::Delete entry = node.entry();
+  entry.filter.text = R"(| regex "\\w{1000}\\w{1000}\\w{1000})";
+  for (std::uint32_t code = 0x4e00; code < 0x4f80; ++code)
+    base::append_utf8(code, entry.filter.text);
+  entry.filter.text += '"';
+  node.commit(put_delete(entry));
+  EXPECT_FALSE(node.run_until(Phase::kRewriting));
+  EXPECT_EQ(node.entry().phase, Phase::kHidden);
+  EXPECT_THAT(node.problems(), HasSubstr("too many \\w"));
+  EXPECT_THAT(node.problems(), HasSubstr("--undo"));
+  node.undo();
+  ASSERT_TRUE(node.run_until(Phase::kDone)) << node.problems();
+  EXPECT_THAT(node.visible(), ElementsAre("count=8 "));
 }
 
 TEST(DeleteSteps, EraseAnImmediateDeleteAlthoughTheClockWasSetBack) {
