@@ -67,6 +67,21 @@ TEST(StoredLabels, APushKeepsItsClassesAndTheLineStaysClosed) {
     EXPECT_THAT(seen(batch, query), IsEmpty()) << query;
 }
 
+TEST(StoredLabels, NamesThatAreSpelledAlikeAreAllShown) {
+  const event::EventBatch batch = pushed({stream_json(
+      R"({"a.b":"1","a_b":"2"})", "e", R"({"m-n":"3","m.n":"4","m_n":"5","m_n_extracted":"6"})")});
+  EXPECT_THAT(seen(batch),
+              ElementsAre("a_b=1 a_b_extracted=2 ~detected_level=unknown ~m_n=3 ~m_n_extracted=6 "
+                          "~m_n_extracted2=4 ~m_n_extracted3=5 service_name=unknown_service | e"));
+  EXPECT_EQ(seen(batch, R"({a_b="1", a_b_extracted="2"})").size(), 1U);
+  for (const char* query : {R"({a_b="2"})", R"({a_b_extracted="1"})", R"({m_n_extracted2="4"})"})
+    EXPECT_THAT(seen(batch, query), IsEmpty()) << query;
+  const event::EventBatch other = envelopes(R"({"event":"e","fields":{"a.b":"1","a_b":"2"}})"
+                                            "\n");
+  EXPECT_THAT(seen(other, R"({a_b_extracted="2"})"),
+              ElementsAre(HasSubstr("~a_b=1 ~a_b_extracted=2 ")));
+}
+
 TEST(StoredLabels, ReservedNamesComeBackAsTheyWerePushed) {
   const event::EventBatch batch =
       pushed({stream_json(R"({"source":"s","_id":"i","host":"h"})", "a",

@@ -67,6 +67,8 @@ std::string_view pushed_name(std::string_view field, std::string_view prefix) {
 std::vector<std::string> spelling_requests(std::string_view label,
                                            std::span<const std::string> stream_labels) {
   std::vector<std::string> requests{request_for_label(label, stream_labels)};
+  if (const std::string_view other = clashing_label(label); !other.empty())
+    requests.push_back(request_for_label(other, stream_labels));
   // Docker's `source=stdout`.
   if (label == kSourceName) requests.push_back(request_for({"stream"}));
   if (label != kServiceName) return requests;

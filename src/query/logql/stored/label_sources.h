@@ -13,8 +13,15 @@ inline constexpr std::string_view kServiceName = "service_name";
 inline constexpr std::string_view kUnknownService = "unknown_service";
 inline constexpr std::string_view kDetectedLevel = "detected_level";
 inline constexpr std::string_view kSourceName = "source";
-// Of metadata that has the name of a stream label.
+// Of metadata that has the name of a stream label, and of a second field that is spelled like a
+// label. Further ones also get a number.
 inline constexpr std::string_view kClashSuffix = "_extracted";
+
+// `a` for `a_extracted` and `a_extracted2`; empty for other names.
+inline std::string_view clashing_label(std::string_view label) {
+  label = label.substr(0, label.find_last_not_of("0123456789") + 1);
+  return label.substr(0, label.ends_with(kClashSuffix) ? label.size() - kClashSuffix.size() : 0);
+}
 
 // The first of these that a stream has is its service_name, if it has none of its own.
 inline constexpr std::array<std::string_view, 13> kServiceLabels = {"service",
@@ -42,7 +49,7 @@ inline constexpr auto kResourceLabels = std::to_array<std::string_view>(
 // Whether an event has this label only with the value of a field of spelling_requests(), and a
 // parser gives it only the value of a field of that name.
 inline bool has_only_stored_values(std::string_view label) {
-  return !label.starts_with('_') && !label.ends_with(kClashSuffix) && label != kServiceName &&
+  return !label.starts_with('_') && clashing_label(label).empty() && label != kServiceName &&
          label != kDetectedLevel;
 }
 

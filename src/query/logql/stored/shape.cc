@@ -24,8 +24,9 @@ class ShapeBuilder {
     event::for_each_entry(names, [this](std::string_view field) {
       if (event::is_mark_entry(field) || !placed_.insert(field).second) return;
       const std::string_view name = shape_.has_classes ? pushed_name(field, "metadata.") : field;
-      add(label_name_of(name), field, &LabelPlace::metadata);
+      add_attached(name, field, &LabelPlace::metadata);
     });
+    name_other_spellings();
     if (!shape_.has_classes)
       for (const std::string& entry : stream_labels) add_setting(entry);
     add_service_name();
@@ -36,6 +37,10 @@ class ShapeBuilder {
 
  private:
   using Columns = std::vector<const event::Column*>;
+  struct Spellings {
+    std::string_view first{};
+    std::vector<std::string_view> other_fields{};
+  };
 
   void add(std::string label, std::string_view field, Columns LabelPlace::* kind) {
     const event::ColumnPtr* const column = batch_.find(field);
@@ -43,10 +48,33 @@ class ShapeBuilder {
       (shape_.labels[std::move(label)].*kind).push_back(column->get());
   }
 
+  void add_attached(std::string_view name, std::string_view field, Columns LabelPlace::* kind) {
+    const std::string label = label_name_of(name);
+    Spellings& known = spellings_[label][kind == &LabelPlace::stream ? 0 : 1];
+    if (known.first.empty()) known.first = name;
+    if (known.first != name) known.other_fields.push_back(field);
+    add(label, field, kind);
+  }
+
+  // Of `a.b` and `a_b`, the second is `a_b_extracted`, whichever columns the query has asked for.
+  void name_other_spellings() {
+    for (const auto& [label, classes] : spellings_) {
+      // With both classes, the plain suffix is that of the metadata.
+      std::size_t number = classes[0].first.empty() || classes[1].first.empty() ? 0 : 1;
+      for (const bool is_stream : {true, false})
+        for (const std::string_view field : classes[is_stream ? 0 : 1].other_fields) {
+          std::string name = label;
+          while (spellings_.contains(name))
+            name = label + std::string(kClashSuffix) + (++number > 1 ? std::to_string(number) : "");
+          add(name, field, is_stream ? &LabelPlace::stream : &LabelPlace::metadata);
+        }
+    }
+  }
+
   void add_mark(event::Mark kind, std::string_view text) {
     using enum event::Mark;
     if (event::is_about_field(kind)) placed_.insert(text);
-    if (kind == kLabel) add(label_name_of(pushed_name(text, "label.")), text, &LabelPlace::stream);
+    if (kind == kLabel) add_attached(pushed_name(text, "label."), text, &LabelPlace::stream);
     if (kind == kSourceLabel) add(std::string(kSourceName), text, &LabelPlace::stream);
     if (kind == kClasses) shape_.has_classes = true;
     if (kind == kRebuilt) shape_.is_rebuilt = true;
@@ -128,6 +156,7 @@ class ShapeBuilder {
   const event::EventBatch& batch_;
   StoredShape shape_;
   std::set<std::string_view> placed_;
+  std::map<std::string, std::array<Spellings, 2>> spellings_;  // Of the stream, and of metadata.
 };
 
 }  // namespace
