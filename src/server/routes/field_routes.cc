@@ -76,20 +76,11 @@ Result<Question> read_question(const Request& request) {
   return question;
 }
 
-// Runs `last` on the events that are asked about. `filter`: the question's query, or null.
-Result<std::unique_ptr<query::RunningQuery>> start_on_events(queries::QueryContext& context,
-                                                             const Question& question,
-                                                             const spl2::Query* filter,
-                                                             const std::string& last,
-                                                             const queries::TimeBounds& bounds) {
-  const std::string text = question.from_clause + " | " + last;
-  if (filter == nullptr) return context.start_text(text, bounds);
-  const auto parsed = spl2::parse(text, context.parse_options());
-  const auto* own = std::get_if<spl2::Query>(&parsed);
-  if (own == nullptr)
-    return Error{ErrorCode::kInvalidArgument,
-                 std::get<std::vector<spl2::ParseError>>(parsed).front().message};
-  auto pipeline = std::make_shared<spl2::Pipeline>(*filter->main);
+// The leading row-by-row commands of the question's query, on the events that are asked about.
+Result<spl2::Query> selection_of(queries::QueryContext& context, const Question& question,
+                                 spl2::Query query) {
+  const auto own = TRY(queries::own_query(context, nullptr, question.from_clause));
+  auto pipeline = std::make_shared<spl2::Pipeline>(*query.main);
   if (question.names_index) pipeline->sources = own->main->sources;
   std::vector<spl2::Command>& commands = pipeline->commands;
   // It stands for the source.
@@ -97,11 +88,20 @@ Result<std::unique_ptr<query::RunningQuery>> start_on_events(queries::QueryConte
   const auto rest = commands.begin() + (has_several ? 1 : 0);
   const std::vector<spl2::Command> leading = leading_row_commands({rest, commands.end()});
   commands.erase(rest, commands.end());
-  commands.insert(commands.end(), own->main->commands.begin(), own->main->commands.end());
-  commands.insert(commands.end() - 1, leading.begin(), leading.end());
-  auto query = std::make_shared<spl2::Query>(*filter);
-  query->main = std::move(pipeline);
-  return context.start(std::move(query), bounds);
+  commands.append_range(own->main->commands);
+  commands.append_range(leading);
+  query.main = std::move(pipeline);
+  return query;
+}
+
+// Runs `last` on the events that are asked about. `filter`: from selection_of(), or null.
+Result<std::unique_ptr<query::RunningQuery>> start_on_events(queries::QueryContext& context,
+                                                             const Question& question,
+                                                             const spl2::Query* filter,
+                                                             const std::string& last,
+                                                             const queries::TimeBounds& bounds) {
+  if (filter == nullptr) return context.start_text(question.from_clause + " | " + last, bounds);
+  return context.start(TRY(queries::own_query(context, filter, "| " + last)), bounds);
 }
 
 Result<std::uint64_t> count_events(queries::QueryContext& context, const Question& question,
@@ -224,10 +224,13 @@ Result<Response> summarise_fields(queries::QueryContext& context, const Question
     items.push_back(field_json(rows, row, scale, sample.summary, question.top));
   std::vector<std::string> hints = sample.summary.hints();
   queries::OtherFields others{.is_complete = false};
-  if (is_scaled && filter == nullptr) {
+  if (is_scaled) {
     const std::vector<std::string> known = sample.summary.names();
-    others = TRY(queries::find_other_fields(
-        context, {question.from_clause, bounds, question.prefix, {known.begin(), known.end()}}));
+    others = TRY(queries::find_other_fields(context, {.events = question.from_clause,
+                                                      .bounds = bounds,
+                                                      .prefix = question.prefix,
+                                                      .known = {known.begin(), known.end()},
+                                                      .selection = filter}));
   }
   for (const auto& [name, field] : others.fields)
     items.push_back(other_field_json(name, field, events));
@@ -250,7 +253,8 @@ Result<Response> list_fields(queries::QueryContext& context, const Question& que
   const auto parsed = query::parse_query(question.text, options);
   if (const auto* errors = std::get_if<std::vector<spl2::ParseError>>(&parsed))
     return error_response(parse_failure(question.text, *errors));
-  return summarise_fields(context, question, &std::get<spl2::Query>(parsed));
+  const spl2::Query selection = TRY(selection_of(context, question, std::get<spl2::Query>(parsed)));
+  return summarise_fields(context, question, &selection);
 }
 
 // --- The values of one field

@@ -512,6 +512,21 @@ TEST_F(QueryTest, ListsOlderFieldsBesideTheValuesOfTheNewestEvents) {
               AllOf(HasSubstr("\"name\":\"old\""), Not(HasSubstr("approximate"))));
 }
 
+TEST_F(QueryTest, ListsTheOlderFieldsOfAQuerysEvents) {
+  std::string lines = R"({"_time":"2026-01-14T00:00:00Z","k":1,"old":1})"
+                      "\n"
+                      R"({"_time":"2026-01-14T00:00:00Z","k":2,"unmatched":1})";
+  for (int i = 0; i < 100'000; ++i) lines += "\n{\"k\":1}";
+  ASSERT_EQ(ingest(lines).status, 200);
+  const auto has_only_the_old =
+      AllOf(HasSubstr(R"({"name":"old","type":"integer","count":1,)"), Not(HasSubstr("unmatched")),
+            HasSubstr("the values are those of the newest 100000 of 100001 events"));
+  EXPECT_THAT(ask_get("/api/v1/fields?q=k%3D1").body, has_only_the_old);
+  EXPECT_THAT(ask_get("/api/v1/fields?q=k%3D1%7Ceval%20made%3Dold*2").body,
+              AllOf(has_only_the_old, HasSubstr(R"({"name":"made","type":"integer","count":1,)")));
+  EXPECT_THAT(ask_get("/api/v1/fields?q=k%3D1%7Cfields%20k").body, Not(HasSubstr(R"("old")")));
+}
+
 TEST_F(QueryTest, TakesNewLimitsWhileItRuns) {
   fill(10);
   config::ServerConfig fresh = config_;

@@ -12,6 +12,7 @@
 #include "query/engine/hidden_fields.h"
 #include "query/engine/rows/row_spool.h"
 #include "query/scan/heads_ahead.h"
+#include "query/spl2/traits.h"
 #include "services/auth/caller.h"
 #include "services/queries/query_text.h"
 
@@ -39,6 +40,13 @@ event::Value example_of(event::ValueView min, std::string_view types) {
   return is_text ? event::Value::string("") : min.to_value();
 }
 
+// Then the segments name its fields, and it can be run on each by itself.
+bool only_filters(const spl2::Query& query) {
+  return query.ctes.empty() && std::ranges::all_of(query.main->commands, [](const auto& command) {
+           return spl2::traits_of(command).filters() && spl2::subsearches_of(command).empty();
+         });
+}
+
 class OtherFieldFinder {
  public:
   OtherFieldFinder(QueryContext& context, QueryView& view, FieldSearch search)
@@ -51,6 +59,7 @@ class OtherFieldFinder {
   }
 
   Result<OtherFields> run() {
+    if (search_.selection != nullptr && !only_filters(*search_.selection)) return read_all();
     std::vector<std::string> known(search_.known.begin(), search_.known.end());
     TRY(describe(fmt::format("{} | fields - _time, _raw, _id{}", fields_with_prefix(search_.prefix),
                              take_name_list(known)),
@@ -66,6 +75,25 @@ class OtherFieldFinder {
   bool goes_on() {
     if (std::chrono::steady_clock::now() >= end_) found_.is_complete = false;
     return found_.is_complete;
+  }
+
+  Result<OtherFields> read_all() {
+    const auto running =
+        TRY(context_.start(TRY(parsed(fields_with_prefix(search_.prefix))), search_.bounds));
+    while (const std::optional<event::EventBatch> batch = TRY(running->next())) {
+      for (const event::Field& field : batch->fields()) {
+        const std::size_t events = batch->rows() - field.column->null_count();
+        if (events == 0 || !is_missing(field.name)) continue;
+        std::size_t row = 0;
+        while (field.column->is_null(row)) ++row;
+        const event::ValueView value = field.column->view(row);
+        const bool is_long =
+            value.type() == event::Type::kString || value.type() == event::Type::kList;
+        add(field.name, {is_long ? event::Value::string("") : value.to_value(), events});
+      }
+      if (!goes_on()) break;
+    }
+    return std::move(found_);
   }
 
   Result<> ask_segments(scan::SegmentOpener& opener) {
@@ -176,13 +204,8 @@ class OtherFieldFinder {
   }
 
   Result<std::shared_ptr<const spl2::Query>> parsed(const std::string& commands) const {
-    const std::string text = search_.events + " " + commands;
-    spl2::ParseOptions options = context_.parse_options();
-    options.query_bytes_max = text.size();
-    auto query = spl2::parse(text, options);
-    if (const auto* errors = std::get_if<std::vector<spl2::ParseError>>(&query))
-      return Error{ErrorCode::kInvalidArgument, errors->front().message};
-    return std::make_shared<const spl2::Query>(std::get<spl2::Query>(std::move(query)));
+    const std::string start = search_.selection == nullptr ? search_.events + " " : "";
+    return own_query(context_, search_.selection, start + commands);
   }
 
   // Runs `commands` over the events of these segments, or without any over the unflushed ones.
@@ -218,6 +241,25 @@ class OtherFieldFinder {
 Result<OtherFields> find_other_fields(QueryContext& context, FieldSearch search) {
   QueryView* const view = TRY(context.view());
   return OtherFieldFinder(context, *view, std::move(search)).run();
+}
+
+Result<std::shared_ptr<const spl2::Query>> own_query(QueryContext& context,
+                                                     const spl2::Query* before,
+                                                     const std::string& text) {
+  const std::string whole = (before == nullptr ? "" : "FROM main ") + text;
+  spl2::ParseOptions options = context.parse_options();
+  options.query_bytes_max = whole.size();
+  auto parsed = spl2::parse(whole, options);
+  if (const auto* errors = std::get_if<std::vector<spl2::ParseError>>(&parsed))
+    return Error{ErrorCode::kInvalidArgument, errors->front().message};
+  spl2::Query query = std::get<spl2::Query>(std::move(parsed));
+  if (before != nullptr) {
+    auto pipeline = std::make_shared<spl2::Pipeline>(*before->main);
+    pipeline->commands.append_range(query.main->commands);
+    query = *before;
+    query.main = std::move(pipeline);
+  }
+  return std::make_shared<const spl2::Query>(std::move(query));
 }
 
 // Patterns cannot be quoted, so the characters that need quotes become wildcards.

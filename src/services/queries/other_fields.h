@@ -2,6 +2,7 @@
 //
 // Segments name their fields. Where the caller sees all of a segment's events, its description is
 // the answer. Otherwise it only says what to look for, so nothing is revealed about hidden events.
+// Only a selection that does more than filter has all its events read.
 #pragma once
 
 #include <cstddef>
@@ -22,6 +23,7 @@ struct FieldSearch {
   std::string prefix{};
   std::set<std::string> known{};
   std::size_t count_max = 10'000;
+  const spl2::Query* selection = nullptr;  // In place of `events`. It may also make fields.
 };
 
 struct OtherFields {
@@ -35,6 +37,11 @@ struct OtherFields {
 
 // Never finds built-in fields. Errors: those of a query.
 Result<OtherFields> find_other_fields(QueryContext& context, FieldSearch search);
+
+// Parses a text that the server wrote. With `before`, it has only commands, which follow those.
+Result<std::shared_ptr<const spl2::Query>> own_query(QueryContext& context,
+                                                     const spl2::Query* before,
+                                                     const std::string& text);
 
 // A `fields` command that keeps at least the fields with this prefix; "" if that may be all.
 std::string fields_with_prefix(std::string_view prefix);
