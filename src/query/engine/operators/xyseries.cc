@@ -6,6 +6,7 @@
 
 #include "platform/base/chunked_array.h"
 #include "query/engine/operators/operators.h"
+#include "query/engine/operators/series_names.h"
 #include "query/engine/operators/xyseries_on_disk.h"
 #include "query/execution/budget_error.h"
 #include "query/execution/expression_memory.h"

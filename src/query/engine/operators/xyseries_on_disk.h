@@ -48,14 +48,4 @@ class XyseriesOnDisk {
 // Rows of that many columns per batch: as many as usual, unless they are wide.
 std::size_t rows_per_wide_batch(std::size_t columns);
 
-inline constexpr std::string_view kSeriesValueSuffix = " (value)";
-
-// Whether `series` is `name` with any number of suffixes. All of these get one more, so that no two
-// end up with the same name.
-constexpr bool is_spelled_like(std::string_view series, std::string_view name) {
-  while (series != name && series.ends_with(kSeriesValueSuffix))
-    series.remove_suffix(kSeriesValueSuffix.size());
-  return series == name;
-}
-
 }  // namespace lynxdb::query

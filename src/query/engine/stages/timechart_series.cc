@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "platform/base/shortcuts.h"
-#include "query/engine/operators/xyseries_on_disk.h"
+#include "query/engine/operators/series_names.h"
 #include "query/expression/nodes/nodes.h"
 
 namespace lynxdb::query {
