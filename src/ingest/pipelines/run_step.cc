@@ -3,6 +3,7 @@
 #include <chrono>
 #include <cmath>
 #include <optional>
+#include <tuple>
 #include <utility>
 
 #include "data/event/attached_fields.h"
@@ -68,6 +69,74 @@ void adopt_field(const event::Field& field, std::span<const std::uint32_t> rows,
   set_rows(batch, name, rows, is_built_in(name) ? as_texts(field.column) : field.column);
 }
 
+// Copies of overridden values must not outlive what commands do to their field.
+class OverriddenCopies {
+ public:
+  // A field that was overridden with null gets a column, so that its removal shows.
+  explicit OverriddenCopies(EventBatch& input) {
+    const ColumnPtr* const names = input.find(event::kAttachedNames);
+    if (names == nullptr) return;
+    for (const event::Field& field : input.fields())
+      for (const std::string_view original : originals_of(field.name))
+        copies_.push_back({field.name, std::string(original),
+                           static_cast<std::size_t>(original.data() - field.name.data())});
+    if (copies_.empty()) return;
+    attached_.emplace(**names);
+    for (const Copy& copy : copies_)
+      if (input.find(copy.original) == nullptr &&
+          std::ranges::contains(attached_->names(), copy.name))
+        input.set(copy.original, event::Column::nulls(input.rows()));
+  }
+
+  // Removes them where their field was removed or changed, and renames them with it.
+  void follow(const EventBatch& input, const EventBatch& output,
+              std::span<const std::uint32_t> rows, EventBatch& batch) const {
+    // Written last, because two fields may swap names.
+    std::vector<std::tuple<std::string, std::vector<std::uint32_t>, ColumnPtr>> moved;
+    for (const Copy& copy : copies_) {
+      const ColumnPtr* const before = input.find(copy.original);
+      const ColumnPtr* const after = output.find(copy.original);
+      if (before == nullptr || (after != nullptr && *after == *before)) continue;
+      const ColumnPtr& values = *input.find(copy.name);
+      const ColumnPtr* const left = output.find(copy.name);
+      std::vector<std::uint32_t> stale;
+      std::vector<std::uint32_t> targets;
+      for (std::uint32_t i = 0; i < rows.size(); ++i) {
+        // In an event that no shipper added to, such a name is the application's own.
+        const bool is_copy = attached_->is_attached(copy.name, i) ||
+                             (!attached_->of(i).empty() && !(*before)->is_null(i));
+        if (!is_copy || values->is_null(i) || is_kept(**before, after, i) ||
+            !is_kept(*values, left, i))
+          continue;
+        stale.push_back(i);
+        targets.push_back(rows[i]);
+      }
+      set_rows(batch, copy.name, targets, event::Column::nulls(targets.size()));
+      const auto renamed = std::ranges::find(output.fields(), *before, &event::Field::column);
+      if (renamed == output.fields().end()) continue;
+      const std::string name =
+          std::string(copy.name).replace(copy.original_at, copy.original.size(), renamed->name);
+      if (std::ranges::contains(originals_of(name), renamed->name))
+        moved.emplace_back(name, std::move(targets), event::take(values, stale));
+    }
+    for (const auto& [name, targets, values] : moved) set_rows(batch, name, targets, values);
+  }
+
+ private:
+  struct Copy {
+    std::string name;
+    std::string original;
+    std::size_t original_at;  // In `name`.
+  };
+
+  static bool is_kept(const event::Column& before, const ColumnPtr* after, std::size_t row) {
+    return after != nullptr && before.view(row).to_value() == (*after)->view(row).to_value();
+  }
+
+  std::vector<Copy> copies_;
+  std::optional<event::AttachedFields> attached_;
+};
+
 // Whether the store can take the batch in the parts that were cut for it as it was received.
 bool fits_its_parts(const EventBatch& batch, std::size_t added_bytes, const Work& work) {
   constexpr std::size_t kSurelyFitsBytes = std::size_t{4} << 20U;
@@ -99,7 +168,8 @@ class RunStep final : public Step {
     const bool takes_all = count == work.live.count() && 2 * count > work.batch.rows();
     const std::vector<std::uint32_t> rows =
         (takes_all ? RowMask(work.batch.rows(), true) : selected).selected();
-    const EventBatch input = takes_all ? work.batch : work.batch.take(rows);
+    EventBatch input = takes_all ? work.batch : work.batch.take(rows);
+    const OverriddenCopies copies(input);
     const Result<EventBatch> output = run(input);
     if (!output) return {.failed = selected, .why = run_failure_text(output.error())};
     EventBatch batch = work.batch;
@@ -113,6 +183,7 @@ class RunStep final : public Step {
     for (const event::Field& field : input.fields())
       if (!is_built_in(field.name) && output->find(field.name) == nullptr)
         set_rows(batch, field.name, rows, event::Column::nulls(rows.size()));
+    copies.follow(input, *output, rows, batch);
     if (!fits_its_parts(batch, added_bytes, work))
       return {.failed = selected, .why = "its result is too large to store"};
     work.batch = std::move(batch);

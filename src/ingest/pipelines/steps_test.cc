@@ -52,6 +52,56 @@ TEST(PipelineSteps, ChangeOnlyTheEventsThatTheySelect) {
   }
 }
 
+// The fields of each event that have a value with "v-" in it.
+std::vector<std::string> values_after(const std::vector<StepSpec>& steps, std::string lines) {
+  ingest::IngestBatch batch;
+  batch.batch = parse_as_ingest(std::move(lines), {}, {})->front();
+  Program::compile({{.name = "p", .steps = steps}}, {}).value()->run(batch);
+  std::vector<std::string> values;
+  for (std::size_t row = 0; row < batch.batch.rows(); ++row)
+    for (const event::Field& field : batch.batch.fields())
+      if (const std::string text = event::text(field.column->view(row)); text.starts_with("v-"))
+        values.push_back(field.name + "=" + text);
+  return values;
+}
+
+TEST(PipelineSteps, LeaveNoCopyOfAFieldThatTheyRemoveReplaceOrMask) {
+  const std::string lines =
+      R"({"event":"a","fields":{"pin":"v-1","otel.resource.pin":"v-2","ddtags.pin":"v-3",)"
+      R"("otel.scope.attributes.pin":"v-4","pin_extracted":"v-5","pin_extracted_extracted":"v-6",)"
+      R"("line.pin":"v-7","env":"v-8","otel.resource.env":"v-9"}})";
+  const StepSpec rename{.kind = kRun, .text = "rename pin AS code"};
+  const std::vector<StepSpec> cases[] = {{{.kind = kRun, .text = "fields - pin"}},
+                                         {{.kind = kRun, .text = "eval pin=md5(pin)"}},
+                                         {{.kind = kRun, .text = "eval pin=null()"}},
+                                         {rename, {.kind = kRun, .text = "fields - code"}},
+                                         {{.kind = kMask, .mask = {.fields = {"pin"}}}}};
+  for (const std::vector<StepSpec>& steps : cases)
+    EXPECT_THAT(values_after(steps, lines),
+                ::testing::UnorderedElementsAre("env=v-8", "otel.resource.env=v-9"))
+        << steps.back().text;
+  EXPECT_THAT(values_after({{.kind = kRun, .text = "fields - pin, tenant"}},
+                           R"({"event":"a","fields":{"pin":null,"ddtags.pin":"v-1",)"
+                           R"("tenant":"v-2","label.tenant":"v-3"}})"),
+              ::testing::IsEmpty());
+}
+
+TEST(PipelineSteps, KeepTheCopiesOfOtherEventsAndRenameThemWithTheirField) {
+  const std::string lines = R"({"event":"n=1","fields":{"a":"v-1","ddtags.a":"v-2"}})"
+                            "\n"
+                            R"({"event":"n=2","fields":{"a":"v-3","ddtags.a":"v-4"}})";
+  for (const StepSpec& step : {StepSpec{.kind = kRun, .text = "fields - a", .when = "n=2"},
+                               StepSpec{.kind = kRun, .text = "eval a=if(n=2, null(), a)"}})
+    EXPECT_THAT(values_after({step}, lines),
+                ::testing::UnorderedElementsAre("a=v-1", "ddtags.a=v-2"))
+        << step.text;
+  EXPECT_THAT(values_after({{.kind = kRun, .text = "rename a AS b", .when = "n=2"}}, lines),
+              ::testing::UnorderedElementsAre("a=v-1", "ddtags.a=v-2", "b=v-3", "ddtags.b=v-4"));
+  EXPECT_THAT(values_after({{.kind = kRun, .text = "fields - a"}},
+                           R"({"a":"v-1","a_extracted":"v-2"})"),
+              ::testing::ElementsAre("a_extracted=v-2"));
+}
+
 TEST(PipelineSteps, LaterPipelinesSeeWhatEarlierOnesDid) {
   const std::vector<Spec> specs = {
       {.name = "2-tag", .match = "index=slow", .steps = {{.kind = kRun, .text = "eval seen=true"}}},

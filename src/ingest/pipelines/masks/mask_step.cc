@@ -173,7 +173,9 @@ class MaskStep final : public Step {
     if (field == event::kTime || field == event::kIndex || field == event::kAttachedNames ||
         field == kErrorField || (field == event::kId && !work.has_client_ids))
       return FieldRole::kIgnored;
-    if (is_covered(field)) return has_pattern() ? FieldRole::kSearched : FieldRole::kSecret;
+    const auto covers = [this](std::string_view name) { return is_covered(name); };
+    if (covers(field) || std::ranges::any_of(originals_of(field), covers))
+      return has_pattern() ? FieldRole::kSearched : FieldRole::kSecret;
     return has_pattern() && !spec_.fields.empty() ? FieldRole::kCopies : FieldRole::kSearched;
   }
 
