@@ -42,8 +42,8 @@ Error undefined_es_pipeline(std::string_view name) {
   return es_pipeline_error(name, "does not exist here, so it may remove or redact data");
 }
 
-// Beats do not start unless the pipelines of their modules load. These remove only what they
-// parsed.
+// Beats do not start unless the pipelines of their modules load. Their removals cannot be applied
+// without their parsing: `message` would go, and nothing would replace it.
 bool is_beats_module(std::string_view name) {
   const std::size_t dash = name.find('-');
   if (dash == std::string_view::npos) return false;
