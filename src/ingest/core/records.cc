@@ -223,7 +223,7 @@ bool Records::append_to_text(Record record) {
 bool Records::add(const Record& given) {
   if (!has_room()) return false;
   Record record = given;
-  if (!keeps_copies_) record.copied_fields = {};
+  if (!keeps_copies_) cut_bytes_ += std::exchange(record.copied_fields, {}).size();
   std::string_view& message = record.message;
   while (message.ends_with('\n') || message.ends_with('\r')) message.remove_suffix(1);
   const std::size_t begin = text_.size();

@@ -57,6 +57,7 @@ class LogReader {
     };
     const std::string_view service = first_of(log.service, shared_.service, "service");
     const std::string_view ddsource = first_of(log.ddsource, shared_.ddsource, "source");
+    const std::string_view host = first_of(log.hostname, shared_.hostname, "host");
     // Of two fields with one name the later one counts.
     fields_ = tag_fields_;
     append_text_member("service", service, fields_);
@@ -70,9 +71,12 @@ class LogReader {
     std::string displaced;
     const auto own = base::trim(std::string_view(fields_).substr(tag_fields_.size()), ",");
     of_tags_.copy_overridden(own, "ddtags.", {records_.line_bytes_max()}, displaced);
+    // Named after their fields, so that what hides or removes those finds them.
+    labels_.append_others("host", host, "ddtags.host", displaced);
+    labels_.append_others("source", ddsource, "ddtags.ddsource", displaced);
     ingest::Record record{.time_ns = log.time_ns ? log.time_ns : shared_.time_ns,
                           .message = *log.message,
-                          .host = first_of(log.hostname, shared_.hostname, "host"),
+                          .host = host,
                           .source = service.empty() ? ddsource : service,
                           .copied_fields = displaced};
     rename_taken(fields_, "attributes.",
@@ -90,6 +94,7 @@ class LogReader {
     tags_ = {};
     tags_.add(ddtags);
     tags_.add(shared_tags_);
+    labels_ = tags_.labels();
     tag_fields_.clear();
     tags_.append_fields(tag_fields_);
     of_tags_.assign(tag_fields_);
@@ -139,6 +144,7 @@ class LogReader {
   // Of the last log: the next one mostly has the same.
   std::string_view ddtags_;
   Tags tags_;
+  Tags labels_;
   std::string tag_fields_;
   SharedMembers of_tags_;
   event::Arena arena_;  // Texts without their escapes: about as much as the body.

@@ -73,6 +73,16 @@ TEST_F(DatadogLogs, AttributesWinOverTagsAndTheLogOverItsRequest) {
   EXPECT_THAT(times(), ::testing::Each(kNow - 5));
 }
 
+TEST_F(DatadogLogs, OverriddenHostAndSourceTagsAreKept) {
+  ASSERT_TRUE(send(R"([{"message":"a","hostname":"h","ddsource":"go","ddtags":"host:t,source:s"},
+                       {"message":"b","hostname":"t","ddsource":"s","ddtags":"host:t,source:s"},
+                       {"message":"c","ddtags":"host:t,host:u,host:t,host:v,host:u,source:s"}])"));
+  expect("host", {"h", "t", "t"});
+  expect("ddtags.host", {"t", "", R"(["u","v"])"});
+  expect("ddsource", {"go", "s", "s"});
+  expect("ddtags.ddsource", {"s", "", ""});
+}
+
 TEST_F(DatadogLogs, MessagesMayBeObjectsOrAbsent) {
   ASSERT_TRUE(send(R"([{"message":{"message":"cold","lambda":{"arn":"a"}}},
                        {"message":{"n":1}}, {"n":2,"service":"s"}])"));

@@ -34,8 +34,15 @@ Tags Tags::distinct() const {
   Tags kept;
   std::set<Tag> seen;
   for (const Tag& tag : tags_)
-    if (seen.insert(is_label(tag.name) ? Tag{tag.name, {}} : tag).second) kept.tags_.push_back(tag);
+    if (seen.insert(tag).second) kept.tags_.push_back(tag);
   return kept;
+}
+
+Tags Tags::labels() const {
+  Tags kept;
+  for (const Tag& tag : tags_)
+    if (is_label(tag.name)) kept.tags_.push_back(tag);
+  return kept.distinct();
 }
 
 std::string_view Tags::find(std::string_view name) const {
@@ -43,10 +50,10 @@ std::string_view Tags::find(std::string_view name) const {
   return found == tags_.end() ? std::string_view() : found->value;
 }
 
-void Tags::append_field(std::span<const Tag> values, std::string& members) {
+void Tags::append_field(std::string_view name, std::span<const Tag> values, std::string& members) {
   const bool is_list = values.size() > 1;
   if (!members.empty()) members += ',';
-  event::append_json_string(values.front().name, members);
+  event::append_json_string(name, members);
   members += is_list ? ":[" : ":";
   for (const Tag& tag : values) {
     if (&tag != &values.front()) members += ',';
@@ -63,9 +70,17 @@ void Tags::append_fields(std::string& members) const {
     const std::string_view name = first->name;
     const auto end =
         std::find_if(first, sorted.end(), [name](const Tag& tag) { return tag.name != name; });
-    if (!is_label(name)) append_field({first, end}, members);
+    if (!is_label(name)) append_field(name, {first, end}, members);
     first = end;
   }
+}
+
+void Tags::append_others(std::string_view name, std::string_view kept, std::string_view copy,
+                         std::string& members) const {
+  std::vector<Tag> others;
+  for (const Tag& tag : tags_)
+    if (tag.name == name && tag.value != kept && !tag.value.empty()) others.push_back(tag);
+  if (!others.empty()) append_field(copy, others, members);
 }
 
 }  // namespace lynxdb::protocols::datadog

@@ -28,7 +28,7 @@ std::optional<std::int64_t> time_of_json(std::string_view json) {
 void begin_json_stream(std::string_view object, StreamWriter& writer, event::Arena& arena) {
   std::vector<Label> labels;
   input::for_each_member(object, [&](std::string_view name, std::string_view value) {
-    if (labels.size() > kLabelsMax || name.empty()) return;
+    if (labels.size() > kLabelsMax) return;
     const bool has_escapes = name.find('\\') != std::string_view::npos;
     labels.push_back({std::string(event::unescaped({name, has_escapes}, arena)),
                       std::string(json_text(value, arena))});
@@ -38,12 +38,19 @@ void begin_json_stream(std::string_view object, StreamWriter& writer, event::Are
 }
 
 // `{"trace":"x"}`, or as Loki gives it back: `{"structuredMetadata":{"trace":"x"},"parsed":{}}`.
-std::string metadata_members(std::string_view object) {
+std::string metadata_members(std::string_view object, std::string_view& unnamed) {
   std::string members;
   input::for_each_member(object, [&](std::string_view name, std::string_view value) {
-    if (value.starts_with('{') && (name == "structuredMetadata" || name == "parsed"))
-      return input::append_members(value.substr(1, value.size() - 2), members);
-    if (!name.empty()) append_member(name, value, members);
+    if (value.starts_with('{') && (name == "structuredMetadata" || name == "parsed")) {
+      input::for_each_member(value, [&](std::string_view inner, std::string_view inner_value) {
+        if (inner.empty()) unnamed = inner_value;
+      });
+      input::append_members(value.substr(1, value.size() - 2), members);
+    } else if (name.empty()) {
+      unnamed = value;
+    } else {
+      append_member(name, value, members);
+    }
   });
   return members;
 }
@@ -94,7 +101,9 @@ void read_json_entry(event::JsonReader& in, StreamWriter& writer, event::Arena& 
   const std::string_view metadata = event::compacted(parts[2], arena);
   if (!holds_nothing(metadata) && !metadata.starts_with('{'))
     return writer.refuse(R"(its metadata is not an object, such as {"trace_id":"7"})");
-  writer.add(time_of_json(parts[0]), event::unescaped(*line, arena), metadata_members(metadata));
+  std::string_view unnamed;
+  const std::string members = metadata_members(metadata, unnamed);
+  writer.add(time_of_json(parts[0]), event::unescaped(*line, arena), members, json_text(unnamed, arena));
 }
 
 // Gives what is wrong with the stream as a whole, or "".

@@ -51,7 +51,7 @@ bool take_quoted(std::string_view& rest, std::string& out) {
 
 bool take_label(std::string_view& rest, Label& label) {
   label.name = take_plain_name(rest);
-  if (label.name.empty() && (!take_quoted(rest, label.name) || label.name.empty())) return false;
+  if (label.name.empty() && !take_quoted(rest, label.name)) return false;
   return take(rest, '=') && take_quoted(rest, label.value);
 }
 

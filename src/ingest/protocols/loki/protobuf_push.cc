@@ -35,13 +35,15 @@ std::optional<std::int64_t> time_of_timestamp(std::string_view timestamp) {
 void read_protobuf_entry(std::string_view entry, StreamWriter& writer) {
   const JsonRoom room = writer.room();
   std::string metadata;
+  std::string_view unnamed;
   for_each_field(entry, 3, [&](std::string_view pair) {
     const std::string_view name = last_field(pair, 1);
+    if (name.empty()) unnamed = last_field(pair, 2);
     if (name.empty() || room.is_used_up(metadata)) return;
     input::begin_member(room.fitting(name), metadata);
     event::append_json_string(room.fitting(last_field(pair, 2)), metadata);
   });
-  writer.add(time_of_timestamp(last_field(entry, 1)), last_field(entry, 2), metadata);
+  writer.add(time_of_timestamp(last_field(entry, 1)), last_field(entry, 2), metadata, unnamed);
 }
 
 void read_protobuf_stream(std::string_view stream, StreamWriter& writer) {

@@ -113,6 +113,19 @@ TEST(LokiJsonPush, LosesNoMemberThatIsGivenTwice) {
               ElementsAre(ElementsAre(HasSubstr("no list of streams"))));
 }
 
+TEST(LokiPush, KeepsALabelAndMetadataWithoutAName) {
+  const auto has_both =
+      ElementsAre(IsSupersetOf({"job=j", "label.unnamed=l", "metadata.unnamed=m"}));
+  for (const std::string metadata : {R"({"":"m"})", R"({"structuredMetadata":{"":"m"}})"})
+    EXPECT_THAT(events(R"({"streams":[{"stream":{"job":"j","":"l"},"values":[["1","b",)" +
+                       metadata + "]]}]}"),
+                has_both);
+  const std::string entry = pb_bytes(2, "b") + pb_bytes(3, pb_bytes(2, "m"));
+  EXPECT_THAT(events(packed(pb_bytes(1, pb_bytes(1, R"({job="j", ""="l"})") + pb_bytes(2, entry))),
+                     Encoding::kSnappyProtobuf),
+              has_both);
+}
+
 TEST(LokiJsonPush, ReadsEscapedMemberNames) {
   EXPECT_THAT(events(R"({"\u0073treams":[{"str\u0065am":{"job":"j"},"v\u0061lues":[["1","b"]]}]})"),
               ElementsAre(IsSupersetOf({"job=j", "_raw=b"})));

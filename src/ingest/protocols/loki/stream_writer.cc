@@ -36,7 +36,7 @@ std::string_view as_parsed(std::string_view name, event::Arena& arena) {
 void StreamWriter::begin_stream(std::span<const Label> labels) {
   std::string members;
   for (const Label& label : labels) {
-    if (label.value.empty() || label.name == "source" || room().is_used_up(members)) continue;
+    if (label.name.empty() || label.value.empty() || label.name == "source" || room().is_used_up(members)) continue;
     input::begin_member(room().fitting(label.name), members);
     event::append_json_string(room().fitting(label.value), members);
   }
@@ -47,6 +47,7 @@ void StreamWriter::begin_stream(std::span<const Label> labels) {
   if (host_.empty())
     host_ = first_of(labels, {"k8s_node_name", "kubernetes_host", "pod_node_name"});
   tenant_label_ = tenant_.empty() ? "" : room().fitting(first_of(labels, {"tenant"}));
+  unnamed_label_ = room().fitting(first_of(labels, {""}));
   source_ = first_of(labels, {"source"});
   std::string_view source_field = source_.empty() ? "" : event::kSource;
   // Docker's driver says in `source` what its files call `stream`.
@@ -107,7 +108,7 @@ std::string StreamWriter::clashing_metadata() {
 }
 
 void StreamWriter::add(std::optional<std::int64_t> time_ns, std::string_view line,
-                       std::string_view metadata) {
+                       std::string_view metadata, std::string_view unnamed) {
   if (is_full()) return;
   if (!refusal_.empty()) return refuse(refusal_);
   if (!time_ns) return refuse("its time is not a number of nanoseconds between 1970 and 2262");
@@ -121,6 +122,8 @@ void StreamWriter::add(std::optional<std::int64_t> time_ns, std::string_view lin
   append_with_free_names(metadata, "metadata.", !host_.empty(), fields_);
   std::string renamed = fields_.empty() ? "" : clashing_metadata();
   if (tenant_label_ != tenant_) input::append_text_member("label.tenant", tenant_label_, renamed);
+  input::append_text_member("label.unnamed", unnamed_label_, renamed);
+  input::append_text_member("metadata.unnamed", room().fitting(unnamed), renamed);
   // Of two fields with one name the later one counts.
   input::append_members(labels_, fields_);
   input::append_text_member("tenant", tenant_, fields_);

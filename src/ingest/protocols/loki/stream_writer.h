@@ -28,8 +28,8 @@ class StreamWriter {
   void begin_refused_stream(std::string why) { refusal_ = std::move(why); }
 
   // `time_ns`: nullopt when it cannot be read, 0 when there is none. `metadata`: members of a JSON
-  // object.
-  void add(std::optional<std::int64_t> time_ns, std::string_view line, std::string_view metadata);
+  // object. `unnamed`: the value of the metadata whose name is empty.
+  void add(std::optional<std::int64_t> time_ns, std::string_view line, std::string_view metadata, std::string_view unnamed);
   void refuse(std::string why);
   // Nothing more is added then: readers may stop.
   bool is_full() const { return records_.is_too_large(); }
@@ -49,6 +49,7 @@ class StreamWriter {
   std::string host_;
   std::string source_;
   std::string tenant_label_;  // The value that the header overrides.
+  std::string unnamed_label_;
   std::string fields_;
   std::string marks_;  // Of the stream.
   std::string line_marks_;
