@@ -28,7 +28,7 @@ TEST(JsonDocument, TypesScalars) {
   EXPECT_EQ((*chunk.batch.find("k"))->kind(), Kind::kFloat);
   EXPECT_EQ((*chunk.batch.find("l"))->kind(), Kind::kFloat);
   EXPECT_EQ((*chunk.batch.find("m"))->kind(), Kind::kFloat);
-  EXPECT_EQ(field(chunk.batch, "n"), "null");
+  EXPECT_EQ(field(chunk.batch, "n"), R"("1e999")");
 }
 
 TEST(JsonDocument, IntegersBeyond64BitsKeepTheirDigits) {

@@ -151,9 +151,9 @@ bool JsonReader::read_number(ValueView& out) {
     out = ValueView::floating(value);
     if (keeps_zeros) out = as_written(out, {begin, static_cast<std::size_t>(at_ - begin)});
   } else {
-    // Too small for a float reads as zero; too large is no number of ours.
+    // Too small for a float reads as zero; too large keeps its text.
     const bool too_small = exponent_is_negative || (!has_exponent && *digits == '0');
-    out = too_small ? ValueView::floating(0) : ValueView();
+    out = too_small ? ValueView::floating(0) : ValueView::string({begin, at_});
   }
   return true;
 }

@@ -42,7 +42,7 @@ class JsonReader {
   // A name with its colon, and the spaces around.
   bool read_name(JsonString& out);
   // A number, true, false or null. Integers beyond 64 bits are names rather than quantities: they
-  // keep their digits, as strings. Other numbers beyond the range of a float become null.
+  // keep their digits, as strings. So do numbers that are too large for a float.
   bool read_plain(ValueView& out);
   // Any value, checked but not kept.
   bool skip_value();
