@@ -3,7 +3,6 @@
 #include "consensus/metadata/apply_cluster.h"
 #include "consensus/metadata/copies.h"
 #include "consensus/metadata/key_mode.h"
-#include "consensus/metadata/level_8_end.h"
 
 namespace lynxdb::metadata {
 namespace {
@@ -159,8 +158,12 @@ Result<> change(State& state, const RaiseFeatureLevel& command) {
   constexpr auto kDated = base::FeatureLevel::kShipperEvents;
   if (state.feature_level < kDated && command.level >= kDated)
     state.upgraded_ns = command.upgraded_ns;
-  if (state.feature_level == kDated && command.upgraded_ns != 0)
-    state.records = TRY(with_level_8_left(state.records, command.upgraded_ns));
+  if (state.feature_level == kDated && command.upgraded_ns != 0) {
+    // Nothing reads it, but it takes a revision, and later commands of stored logs name revisions.
+    RecordChange left{.record = {.kind = "_cluster", .name = "left_level_8"}};
+    base::put_varint(static_cast<std::uint64_t>(command.upgraded_ns), left.record.body);
+    state.records = TRY(state.records.with({&left, 1}));
+  }
   if (command.enforces_keys && command.level >= base::FeatureLevel::kLevel11) {
     const RecordChange enforcement = key_mode_change(KeyMode::kEnforce);
     state.records = TRY(state.records.with({&enforcement, 1}));

@@ -5,7 +5,6 @@
 #include <gtest/gtest.h>
 
 #include "consensus/metadata/command.h"
-#include "consensus/metadata/level_8_end.h"
 #include "consensus/metadata/testing.h"
 #include "platform/base/bytes.h"
 #include "platform/base/hash.h"
@@ -109,11 +108,14 @@ TEST(FeatureLevel, OnlyAStoreThatWasInUseAtLevel8RemembersWhenItLeftIt) {
   constexpr std::int64_t kNowNs = 1'768'472'000'000'000'000;
   const RaiseFeatureLevel raise{FeatureLevel::kLevel9, kNowNs};
   const State at_8 = *apply_command(created(), RaiseFeatureLevel{FeatureLevel::kShipperEvents});
-  EXPECT_EQ(left_level_8_ns(at_8.records), 0);
+  EXPECT_EQ(at_8.records.revision(), 0U);
   const State at_9 = *decode_state(bytes_of(*apply_command(at_8, raise)));
-  EXPECT_EQ(left_level_8_ns(at_9.records), kNowNs);
+  const RecordPtr left = at_9.records.find("_cluster", "left_level_8");
+  ASSERT_NE(left, nullptr);
+  EXPECT_EQ(base::ByteReader(left->body).varint(), std::uint64_t{kNowNs});
+  EXPECT_EQ(at_9.records.revision(), 1U);
   EXPECT_EQ(at_9.upgraded_ns, 0);
-  EXPECT_EQ(left_level_8_ns(apply_command(created(), raise)->records), 0);
+  EXPECT_EQ(apply_command(created(), raise)->records.revision(), 0U);
 }
 
 }  // namespace

@@ -3,7 +3,6 @@
 
 #include <gtest/gtest.h>
 
-#include "consensus/metadata/level_8_end.h"
 #include "consensus/metadata/testing.h"
 
 namespace lynxdb::metadata {
@@ -17,7 +16,8 @@ TEST(Migration, DatesTheUpgradeByTheLevelThatItLeaves) {
     const State raised = raised_to_floor(old, kMigratedNs).value();
     EXPECT_EQ(raised.feature_level, std::max(old.feature_level, base::kFloorFeatureLevel));
     EXPECT_EQ(raised.upgraded_ns, level < 8 ? kMigratedNs : 0) << level;
-    EXPECT_EQ(left_level_8_ns(raised.records), level == 8 ? kMigratedNs : 0) << level;
+    const RecordPtr left = raised.records.find("_cluster", "left_level_8");
+    EXPECT_EQ(left ? base::ByteReader(left->body).varint() : 0, level == 8 ? std::uint64_t{kMigratedNs} : 0) << level;
   }
 }
 
