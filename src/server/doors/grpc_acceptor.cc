@@ -3,9 +3,11 @@
 #include <fcntl.h>
 #include <linux/tcp.h>
 #include <netinet/in.h>
+#include <sys/epoll.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <utility>
 
@@ -27,7 +29,14 @@ constexpr auto kIsClosed = [](const auto& one) {
 
 }  // namespace
 
+GrpcAcceptor::~GrpcAcceptor() {
+  stop();
+  if (traffic_ >= 0) ::close(traffic_);
+}
+
 Result<> GrpcAcceptor::bind(const config::Address& address) {
+  traffic_ = ::epoll_create1(EPOLL_CLOEXEC);
+  if (traffic_ < 0) return Error{ErrorCode::kIo, "cannot create an epoll descriptor"};
   sockets::Bound bound = TRY(sockets::bind_sockets(loop_, address, sockets::Transport::kTcp));
   listeners_ = std::move(bound.sockets);
   return {};
@@ -38,7 +47,6 @@ void GrpcAcceptor::start(Serve serve, Refused refused, Received received) {
   refused_ = std::move(refused);
   serve_ = std::move(serve);
   for (const auto& listener : listeners_) listen(*listener);
-  measure();
   thread_ = std::thread([this] { loop_.run(); });
 }
 
@@ -55,20 +63,29 @@ void GrpcAcceptor::listen(sockets::Socket& listener) {
   });
 }
 
+void GrpcAcceptor::count_bytes() {
+  if (!is_counting_.exchange(true))
+    loop_.post([this] { loop_.after(std::chrono::milliseconds(20), [this] { measure(); }); });
+}
+
 void GrpcAcceptor::measure() {
+  is_counting_ = false;  // First, so that a call that begins after `received_` is not missed.
+  std::vector<epoll_event> events(connections_.size() + 1);
+  const int count = ::epoll_wait(traffic_, events.data(), static_cast<int>(events.size()), 0);
+  events.resize(static_cast<std::size_t>(std::max(count, 0)));
   std::uint64_t bytes = 0;
-  std::erase_if(connections_, kIsClosed);
-  for (auto& [descriptor, known] : connections_) {
+  for (const epoll_event& event : events) {
+    const int descriptor = event.data.fd;
     tcp_info info{};
     socklen_t size = sizeof info;
-    ::getsockopt(descriptor, IPPROTO_TCP, TCP_INFO, &info, &size);
-    if (info.tcpi_bytes_received > known.second)
-      bytes += info.tcpi_bytes_received - std::exchange(known.second, info.tcpi_bytes_received);
+    const bool is_read = ::getsockopt(descriptor, IPPROTO_TCP, TCP_INFO, &info, &size) == 0;
+    // gRPC may just have closed it, and its memory is free then.
+    const auto known = connections_.find(descriptor);
+    if (!is_read || known == connections_.end() || kIsClosed(*known)) continue;
+    std::uint64_t& counted = known->second.second;
+    bytes += info.tcpi_bytes_received - std::exchange(counted, info.tcpi_bytes_received);
   }
-  received_(bytes);
-  // The pause keeps these system calls to about 1% of a core.
-  loop_.after(std::chrono::microseconds(20'000 + (200 * connections_.size())),
-              [this] { measure(); });
+  if (received_(bytes)) count_bytes();
 }
 
 // False asks for a pause: the system is out of descriptors, or the limit is reached, where each
@@ -86,7 +103,10 @@ bool GrpcAcceptor::accept_waiting(int listener) {
     }
     if (connections_.size() >= connections_max_ && !std::exchange(has_recounted, true))
       std::erase_if(connections_, kIsClosed);
-    if (connections_.size() >= connections_max_) {
+    // With EPOLLOUT, it is listed for new bytes even after gRPC has read them.
+    epoll_event watch{.events = EPOLLIN | EPOLLOUT | EPOLLET, .data = {.fd = connection}};
+    if (connections_.size() >= connections_max_ ||
+        ::epoll_ctl(traffic_, EPOLL_CTL_ADD, connection, &watch) != 0) {
       refused_(sockets::peer_of(peer).text);
       ::close(connection);
       continue;

@@ -120,7 +120,7 @@ class RunningGrpcServer final : public OtlpGrpcServer, private grpc::CallbackGen
                                         .message = "too many connections are open",
                                         .suggestion = limit_.advice()});
     };
-    acceptor_.start(serve, refused, [this](std::uint64_t bytes) { calls_.count_received(bytes); });
+    acceptor_.start(serve, refused, [this](std::uint64_t bytes) { return calls_.count_received(bytes); });
     return {};
   }
 
@@ -141,7 +141,9 @@ class RunningGrpcServer final : public OtlpGrpcServer, private grpc::CallbackGen
  private:
   grpc::ServerGenericBidiReactor* CreateReactor(
       grpc::GenericCallbackServerContext* context) override {
-    return begin_grpc_call(*context, calls_);
+    grpc::ServerGenericBidiReactor* const call = begin_grpc_call(*context, calls_);
+    acceptor_.count_bytes();
+    return call;
   }
 
   GrpcCalls calls_;

@@ -187,15 +187,17 @@ class ExportCall final : public grpc::ServerGenericBidiReactor,
 
 }  // namespace
 
-void GrpcCalls::count_received(std::uint64_t bytes) {
+bool GrpcCalls::count_received(std::uint64_t bytes) {
   decltype(arriving) refused;
   {
     const base::MutexLock lock(mutex);
     arriving_bytes += static_cast<std::int64_t>(bytes);
     if (arriving_bytes > arriving_bytes_max) refused.swap(arriving);
     if (arriving.empty() || arriving_bytes < 0) arriving_bytes = 0;
+    if (!arriving.empty()) return true;
   }
   for (const auto& [call, refuse] : refused) refuse();
+  return false;
 }
 
 grpc::ServerGenericBidiReactor* begin_grpc_call(grpc::GenericCallbackServerContext& context,

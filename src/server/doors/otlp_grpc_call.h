@@ -37,8 +37,9 @@ struct GrpcCalls {
   std::int64_t arriving_bytes GUARDED_BY(mutex) = 0;  // Received, and in no whole request yet.
 
   // gRPC checks the size of a request only once it has all of it. Before oversized ones can use up
-  // its quota, this ends the arriving calls with a status that clients retry.
-  void count_received(std::uint64_t bytes);
+  // its quota, this ends the arriving calls with a status that clients retry. Returns whether
+  // calls are still arriving.
+  bool count_received(std::uint64_t bytes);
 };
 
 // Deletes itself when the call is over.

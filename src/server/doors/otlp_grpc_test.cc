@@ -5,8 +5,12 @@
 
 #include <grpcpp/create_channel.h>
 #include <grpcpp/generic/generic_stub.h>
+#include <netinet/in.h>
+#include <sys/socket.h>
+#include <unistd.h>
 
 #include <array>
+#include <atomic>
 #include <filesystem>
 #include <fstream>
 #include <future>
@@ -14,6 +18,8 @@
 #include <thread>
 
 #include "ingest/protocols/records_testing.h"
+#include "platform/io/port_testing.h"
+#include "server/doors/grpc_acceptor.h"
 #include "server/testing/keys_fixture.h"
 
 namespace lynxdb::server::testing {
@@ -191,6 +197,39 @@ TEST_F(OtlpGrpcTest, AsksForTheRequestAgainBeforeAnOversizedOneUsesUpTheMemory) 
   EXPECT_EQ(status.error_message(), "oversized requests are being read");
   EXPECT_EQ(code({.message = logs("again")}), grpc::OK);
   EXPECT_EQ(stored(), "{\"count\":4}\n");
+}
+
+TEST(GrpcAcceptor, CountsBytesOnlyWhenAskedAndAlsoThoseThatWereRead) {
+  using namespace std::chrono_literals;
+  std::promise<int> accepted;
+  std::atomic<int> counts = 0;
+  std::atomic<std::uint64_t> total = 0;
+  const std::uint16_t port = io::testing::free_port();
+  GrpcAcceptor acceptor(1);
+  ASSERT_TRUE(acceptor.bind({"127.0.0.1", port}));
+  acceptor.start([&](int, int connection) { accepted.set_value(connection); },
+                 [](const std::string&) {},
+                 [&](std::uint64_t bytes) {
+                   total += bytes;
+                   return ++counts % 2 == 1;
+                 });
+  const int client = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  const sockaddr_in address{
+      .sin_family = AF_INET, .sin_port = htons(port), .sin_addr = {htonl(INADDR_LOOPBACK)}};
+  ASSERT_EQ(::connect(client, reinterpret_cast<const sockaddr*>(&address), sizeof address), 0);
+  const int served = accepted.get_future().get();
+  for (const int round : {1, 2, 3}) {
+    char byte = 'x';
+    ASSERT_EQ(::send(client, &byte, 1, 0), 1);
+    while (::recv(served, &byte, 1, 0) != 1) std::this_thread::yield();
+    if (round == 3) ::close(served);
+    std::this_thread::sleep_for(60ms);
+    EXPECT_EQ(counts, 2 * (round - 1));
+    acceptor.count_bytes();
+    while (counts < 2 * round) std::this_thread::sleep_for(1ms);
+    EXPECT_EQ(total, round == 1 ? 1U : 2U);  // A closed connection holds no memory.
+  }
+  ::close(client);
 }
 
 TEST_F(OtlpGrpcTest, AnswersWhatIsUnderWayBeforeItStops) {
