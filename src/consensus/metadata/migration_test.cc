@@ -17,7 +17,9 @@ TEST(Migration, DatesTheUpgradeByTheLevelThatItLeaves) {
     EXPECT_EQ(raised.feature_level, std::max(old.feature_level, base::kFloorFeatureLevel));
     EXPECT_EQ(raised.upgraded_ns, level < 8 ? kMigratedNs : 0) << level;
     const RecordPtr left = raised.records.find("_cluster", "left_level_8");
-    EXPECT_EQ(left ? base::ByteReader(left->body).varint() : 0, level == 8 ? std::uint64_t{kMigratedNs} : 0) << level;
+    EXPECT_EQ(left ? base::ByteReader(left->body).varint() : 0,
+              level == 8 ? std::uint64_t{kMigratedNs} : 0)
+        << level;
   }
 }
 

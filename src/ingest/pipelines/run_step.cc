@@ -83,7 +83,7 @@ class OverriddenCopies {
     if (copies_.empty()) return;
     attached_.emplace(**names);
     for (const Copy& copy : copies_)
-      if (input.find(copy.original) == nullptr &&
+      if (input.find(copy.original) == nullptr && !event::alias_target(copy.original) &&
           std::ranges::contains(attached_->names(), copy.name))
         input.set(copy.original, event::Column::nulls(input.rows()));
   }

@@ -97,9 +97,9 @@ TEST(PipelineSteps, KeepTheCopiesOfOtherEventsAndRenameThemWithTheirField) {
         << step.text;
   EXPECT_THAT(values_after({{.kind = kRun, .text = "rename a AS b", .when = "n=2"}}, lines),
               ::testing::UnorderedElementsAre("a=v-1", "ddtags.a=v-2", "b=v-3", "ddtags.b=v-4"));
-  EXPECT_THAT(values_after({{.kind = kRun, .text = "fields - a"}},
-                           R"({"a":"v-1","a_extracted":"v-2"})"),
-              ::testing::ElementsAre("a_extracted=v-2"));
+  EXPECT_THAT(
+      values_after({{.kind = kRun, .text = "fields - a"}}, R"({"a":"v-1","a_extracted":"v-2"})"),
+      ::testing::ElementsAre("a_extracted=v-2"));
 }
 
 TEST(PipelineSteps, LaterPipelinesSeeWhatEarlierOnesDid) {

@@ -7,7 +7,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <cerrno>
 #include <utility>
 
@@ -72,10 +71,9 @@ void GrpcAcceptor::measure() {
   is_counting_ = false;  // First, so that a call that begins after `received_` is not missed.
   std::vector<epoll_event> events(connections_.size() + 1);
   const int count = ::epoll_wait(traffic_, events.data(), static_cast<int>(events.size()), 0);
-  events.resize(static_cast<std::size_t>(std::max(count, 0)));
   std::uint64_t bytes = 0;
-  for (const epoll_event& event : events) {
-    const int descriptor = event.data.fd;
+  for (std::size_t i = 0; std::cmp_less(i, count); ++i) {
+    const int descriptor = events[i].data.fd;
     tcp_info info{};
     socklen_t size = sizeof info;
     const bool is_read = ::getsockopt(descriptor, IPPROTO_TCP, TCP_INFO, &info, &size) == 0;

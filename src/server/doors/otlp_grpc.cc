@@ -120,7 +120,8 @@ class RunningGrpcServer final : public OtlpGrpcServer, private grpc::CallbackGen
                                         .message = "too many connections are open",
                                         .suggestion = limit_.advice()});
     };
-    acceptor_.start(serve, refused, [this](std::uint64_t bytes) { return calls_.count_received(bytes); });
+    acceptor_.start(serve, refused,
+                    [this](std::uint64_t bytes) { return calls_.count_received(bytes); });
     return {};
   }
 

@@ -143,8 +143,7 @@ class LogReader {
   Tags shared_tags_;
   // Of the last log: the next one mostly has the same.
   std::string_view ddtags_;
-  Tags tags_;
-  Tags labels_;
+  Tags tags_, labels_;
   std::string tag_fields_;
   SharedMembers of_tags_;
   event::Arena arena_;  // Texts without their escapes: about as much as the body.

@@ -39,9 +39,8 @@ Tags Tags::distinct() const {
 }
 
 Tags Tags::labels() const {
-  Tags kept;
-  for (const Tag& tag : tags_)
-    if (is_label(tag.name)) kept.tags_.push_back(tag);
+  Tags kept = *this;
+  std::erase_if(kept.tags_, [](const Tag& tag) { return !is_label(tag.name); });
   return kept.distinct();
 }
 

@@ -15,7 +15,7 @@ class Tags {
   void add(std::string_view list);
   void add(const Tags& others);
   Tags distinct() const;  // Without repeats.
-  Tags labels() const;  // `host` and `source`, without repeats.
+  Tags labels() const;    // `host` and `source`, without repeats.
 
   // The first value of that name, or "".
   std::string_view find(std::string_view name) const;
@@ -33,7 +33,8 @@ class Tags {
     auto operator<=>(const Tag&) const = default;
   };
 
-  static void append_field(std::string_view name, std::span<const Tag> values, std::string& members);
+  static void append_field(std::string_view name, std::span<const Tag> values,
+                           std::string& members);
 
   std::vector<Tag> tags_;
 };

@@ -103,7 +103,8 @@ void read_json_entry(event::JsonReader& in, StreamWriter& writer, event::Arena& 
     return writer.refuse(R"(its metadata is not an object, such as {"trace_id":"7"})");
   std::string_view unnamed;
   const std::string members = metadata_members(metadata, unnamed);
-  writer.add(time_of_json(parts[0]), event::unescaped(*line, arena), members, json_text(unnamed, arena));
+  writer.add(time_of_json(parts[0]), event::unescaped(*line, arena), members,
+             json_text(unnamed, arena));
 }
 
 // Gives what is wrong with the stream as a whole, or "".

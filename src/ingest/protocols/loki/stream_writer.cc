@@ -36,7 +36,9 @@ std::string_view as_parsed(std::string_view name, event::Arena& arena) {
 void StreamWriter::begin_stream(std::span<const Label> labels) {
   std::string members;
   for (const Label& label : labels) {
-    if (label.name.empty() || label.value.empty() || label.name == "source" || room().is_used_up(members)) continue;
+    if (label.name.empty() || label.value.empty() || label.name == "source" ||
+        room().is_used_up(members))
+      continue;
     input::begin_member(room().fitting(label.name), members);
     event::append_json_string(room().fitting(label.value), members);
   }

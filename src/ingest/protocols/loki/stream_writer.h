@@ -29,7 +29,8 @@ class StreamWriter {
 
   // `time_ns`: nullopt when it cannot be read, 0 when there is none. `metadata`: members of a JSON
   // object. `unnamed`: the value of the metadata whose name is empty.
-  void add(std::optional<std::int64_t> time_ns, std::string_view line, std::string_view metadata, std::string_view unnamed);
+  void add(std::optional<std::int64_t> time_ns, std::string_view line, std::string_view metadata,
+           std::string_view unnamed);
   void refuse(std::string why);
   // Nothing more is added then: readers may stop.
   bool is_full() const { return records_.is_too_large(); }

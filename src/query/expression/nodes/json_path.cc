@@ -166,7 +166,7 @@ class Walk {
         const std::string_view digits = token.substr(0, token.find_last_of("0123456789") + 1);
         // An integer beyond 64 bits and a number beyond a float keep their text, as in documents.
         if (number->is_null() || (number->type() != event::Type::kInt &&
-            digits.find_first_of(".eE") == std::string_view::npos)) {
+                                  digits.find_first_of(".eE") == std::string_view::npos)) {
           out.push_back(Value::string(std::string(digits)));
           return true;
         }
