@@ -13,7 +13,7 @@ lynxdb_module(expression NO_TSAN
           nodes/values.cc
           patterns/like_pattern.cc patterns/regex.cc patterns/regex_direct.cc patterns/regex_literal.cc
           patterns/match_automata.cc patterns/regex_landmark.cc patterns/regex_program.cc
-          patterns/regex_stencil.cc patterns/regex_tree.cc
+          patterns/regex_stencil.cc patterns/regex_tree.cc patterns/regex_words.cc
           nodes/level.cc nodes/computed_fields.cc functions/formatting.cc
           functions/hashes.cc functions/json_splunk.cc functions/list_building.cc functions/numeric.cc
           functions/xml_path.cc
@@ -27,7 +27,8 @@ lynxdb_module(expression NO_TSAN
 target_compile_definitions(expression_test PRIVATE
   LYNXDB_FUNCTIONS_GUIDE="${LYNXDB_CHECKOUT}/docs/guide/functions.md")
 
-lynxdb_compile_apart(compile.cc functions/math.cc nodes/arithmetic.cc patterns/regex.cc)
+lynxdb_compile_apart(compile.cc functions/math.cc nodes/arithmetic.cc patterns/regex.cc
+                     patterns/regex_words.cc)
 lynxdb_compile_apart(patterns/like_pattern.cc)
 lynxdb_compile_apart(patterns/regex_literal.cc)
 lynxdb_compile_apart(expression_test.cc)

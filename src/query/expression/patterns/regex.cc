@@ -1,21 +1,17 @@
 #include "query/expression/patterns/regex.h"
 
-#include <utf8proc.h>
-
 #include <algorithm>
 #include <boost/container/small_vector.hpp>
-#include <map>
 #include <mutex>
-#include <set>
 #include <utility>
 
 #include "platform/base/ascii.h"
 #include "platform/base/utf8.h"
-#include "platform/base/utf8_encoding.h"
 #include "query/execution/interrupted.h"
 #include "query/expression/functions/unicode_case.h"
 #include "query/expression/patterns/match_loop.h"
 #include "query/expression/patterns/regex_literal.h"
+#include "query/expression/patterns/regex_words.h"
 #include "query/regex/bounded_regex.h"
 #include "query/regex/pattern_size.h"
 
@@ -26,9 +22,6 @@ namespace {
 constexpr std::size_t kLiteralBytesMin = 3;
 // With all letters, so many take 80 MB and a few seconds to compile. More use stand-ins.
 constexpr std::size_t kWordClassesMax = 2000;
-// The same cost in stand-ins, counted for each \w; and in parts of a pattern to try on all letters.
-constexpr std::size_t kStandInsMax = 1'000'000;
-constexpr std::size_t kLetterAtomsMax = 256;
 
 // What RE2's own message would not tell a user: constructs of other engines.
 std::string_view foreign_construct(std::string_view group) {
@@ -46,29 +39,12 @@ Error unsupported(std::string_view construct) {
               " is not supported (RE2 syntax: no look-around, no back-references)"};
 }
 
-// What \w stands for inside brackets. The underscore is in front as it could begin a range:
-// `[\w-.]` has a minus.
-constexpr std::string_view kWordCharacters = "_\\pL\\pM\\pN";
-
-// A `[...]` class whose \w knows all letters. RE2 cannot say \W inside of one: that stays.
-std::string with_all_letters(std::string_view members, std::string_view words) {
-  std::string out;
-  for (std::size_t i = 0; i < members.size(); ++i) {
-    if (members[i] != '\\' || i + 1 == members.size()) {
-      out += members[i];
-      continue;
-    }
-    const std::string_view escape = members.substr(i++, 2);
-    out += escape == "\\w" ? words : escape;
-  }
-  return out;
-}
-
 // The pattern for RE2: `(?<n>` as `(?P<n>`, and \w and \W as classes with the members `words`, if
 // there are any. Other escapes and \Q...\E are left alone.
 Result<std::string> to_re2_syntax(std::string_view pattern, std::string_view words = {}) {
   std::string out;
   out.reserve(pattern.size() + 8);
+  std::string others;
   std::size_t i = 0;
   while (i < pattern.size()) {
     const std::string_view rest = pattern.substr(i);
@@ -90,7 +66,7 @@ Result<std::string> to_re2_syntax(std::string_view pattern, std::string_view wor
     } else if (rest[0] == '[') {
       taken = regex_atom_length(rest);
       if (!words.empty()) {
-        out += with_all_letters(rest.substr(0, taken), words);
+        out += TRY(with_word_members(rest.substr(0, taken), words, others));
         i += taken;
         continue;
       }
@@ -111,82 +87,6 @@ Result<std::string> to_re2_syntax(std::string_view pattern, std::string_view wor
 
 bool is_plain_text(std::string_view pattern) {
   return pattern.find_first_of("\\^$.|?*+()[]{}") == std::string_view::npos;
-}
-
-// Calls visit(code, its bytes) for each well-formed character beyond ASCII.
-template <typename Visit>
-void for_each_wide_character(std::string_view text, Visit visit) {
-  while (!text.empty()) {
-    utf8proc_int32_t code = 0;
-    const auto* bytes = reinterpret_cast<const utf8proc_uint8_t*>(text.data());
-    const utf8proc_ssize_t read = utf8proc_iterate(bytes, std::ssize(text), &code);
-    const std::size_t size = read > 0 ? static_cast<std::size_t>(read) : 1;
-    if (size > 1) visit(static_cast<std::uint32_t>(code), text.substr(0, size));
-    text.remove_prefix(size);
-  }
-}
-
-// The characters, escapes and classes of a pattern that may tell letters beyond ASCII apart.
-std::set<std::string> letter_atoms(std::string_view pattern) {
-  std::set<std::string> atoms;
-  for (std::size_t length = 0; !pattern.empty(); pattern.remove_prefix(length)) {
-    length = std::max(regex_atom_length(pattern), base::next_character(pattern, 0));
-    if (length == 2 && pattern[0] == '\\' && std::string_view("pPx").contains(pattern[1]))
-      length = pattern[1] == 'x' ? 4 : 3;
-    const std::string_view atom = pattern.substr(0, length);
-    if (atom.starts_with("\\Q"))
-      for_each_wide_character(atom, [&](auto, std::string_view each) { atoms.emplace(each); });
-    else if (!is_ascii(atom) ||
-             (atom.contains('\\') && atom.find_first_of("pPx234567") != atom.npos))
-      atoms.emplace(atom);
-  }
-  return atoms;
-}
-
-// The characters of `text` that match `atom`.
-Result<std::string> matched_by(const std::string& atom, std::string_view text) {
-  const BoundedRegexPtr runs = TRY(BoundedRegex::compile(atom + '+'));
-  std::string matched;
-  for (std::string_view run; runs->find(text, {&run, 1}); matched += run)
-    text.remove_prefix(Regex::after(text, run));
-  TRY(current_cancellation().check());
-  return matched;
-}
-
-// Letters that a pattern cannot tell apart are replaced by one of them in the text, so that \w
-// needs only those few. A stand-in is as long as its letter, which keeps all positions.
-// Returns the stand-ins, and leaves that of each code in `kinds`: 0 for what is no letter.
-Result<std::string> choose_stand_ins(std::string_view pattern, std::size_t word_classes,
-                                     std::vector<std::uint32_t>& kinds) {
-  const Error too_large{ErrorCode::kInvalidArgument,
-                        "invalid regex: too many \\w or \\W beside so many non-ASCII letters",
-                        "use \\w+, or [0-9A-Za-z_] for ASCII only"};
-  std::set<std::string> atoms = letter_atoms(pattern);
-  if (atoms.size() > kLetterAtomsMax) return too_large;
-  atoms.insert({"k", "s"});  // Ignoring case, they match the Kelvin sign and the long s.
-  kinds.resize(0x110000);
-  std::string all;
-  for (std::uint32_t code = 0x80; code < kinds.size(); ++code) base::append_utf8(code, all);
-  all = TRY(matched_by("[" + std::string(kWordCharacters) + "]", all));
-  for_each_wide_character(
-      all, [&](auto code, auto bytes) { kinds[code] = static_cast<std::uint32_t>(bytes.size()); });
-  std::uint32_t last_kind = 4;
-  for (const std::string& atom : atoms)
-    for (const char* flags : {"", "(?i)"}) {
-      const std::string matched = TRY(matched_by(flags + atom, all));
-      std::map<std::uint32_t, std::uint32_t> split;
-      for_each_wide_character(matched, [&](auto code, auto) {
-        kinds[code] = split.try_emplace(kinds[code], ++last_kind).first->second;
-      });
-    }
-  std::string letters;
-  std::map<std::uint32_t, std::uint32_t> firsts;
-  for_each_wide_character(all, [&](auto code, auto bytes) {
-    kinds[code] = firsts.try_emplace(kinds[code], code).first->second;
-    if (kinds[code] == code) letters += bytes;
-  });
-  if (firsts.size() * word_classes > kStandInsMax) return too_large;
-  return letters;
 }
 
 }  // namespace
@@ -222,7 +122,7 @@ Result<RegexPtr> Regex::compile(std::string_view pattern, bool ascii_words) {
     WordEngine& words = *(regex->word_engine_ = std::make_unique<WordEngine>());
     std::string members(kWordCharacters);
     if (classes > kWordClassesMax)
-      members = TRY(choose_stand_ins(translated, classes, words.stand_ins)) + "\\w";
+      members = TRY(choose_stand_ins(translated, classes, words.stand_ins));
     words.pattern = TRY(to_re2_syntax(pattern, members));
     words.options.unicode_word_classes = std::min(classes, kWordClassesMax);
     // Its size is hard to predict, and a mask could not report a failure later.
@@ -291,12 +191,7 @@ bool Regex::search(std::string_view text, std::span<std::string_view> groups, st
   if (&engine == engine_.get() || word_engine_->stand_ins.empty())
     return engine.find(text, groups, start);
   std::string& copy = notes.with_stand_ins;
-  if (copy.empty())
-    for_each_wide_character(copy = text, [&](auto code, std::string_view bytes) {
-      auto at = copy.begin() + (bytes.data() - copy.data());
-      if (const std::uint32_t stand_in = word_engine_->stand_ins[code])
-        base::encode_utf8(stand_in, [&](char byte) { *at++ = byte; });
-    });
+  if (copy.empty()) copy = with_stand_ins(text, word_engine_->stand_ins);
   if (!engine.find(copy, groups, start)) return false;
   for (std::string_view& group : groups)
     if (group.data() != nullptr) group = {text.data() + (group.data() - copy.data()), group.size()};

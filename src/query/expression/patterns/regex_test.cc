@@ -2,6 +2,7 @@
 // replacements with groups; hostile patterns cost bounded memory and time.
 #include "query/expression/patterns/regex.h"
 
+#include "platform/base/utf8_encoding.h"
 #include "query/expression/patterns/regex_literal.h"
 
 #include <fmt/format.h>
@@ -100,8 +101,27 @@ TEST(Regex, OnlyTheEscapeStandsForAWord) {
   EXPECT_EQ(first("\\Q\\w", "é"), "-");
 }
 
-TEST(Regex, WhatRe2CannotSayStaysAscii) {
-  EXPECT_EQ(first("[^\\W]+", "José"), "Jos");
+TEST(Regex, NonWordsInBracketsKnowAllLetters) {
+  EXPECT_EQ(first("[^\\W]+", "José"), "José");
+  EXPECT_EQ(first("[^\\W\\d_]+", "_1Ирина2"), "Ирина");
+  EXPECT_EQ(first("[\\W_]+", "é_—😀é"), "_—😀");
+  EXPECT_EQ(first("[\\W-a]+", "é—a-b"), "—a-");
+  EXPECT_EQ(first("(?i)[^а-я\\W]+", "ИринаJosé"), "José");
+  EXPECT_EQ(first("[\\\\W]+", "é—\\W"), "\\W");
+}
+
+// Outside brackets, RE2 itself negates the letters.
+TEST(Regex, BracketsChangeNothingAboutNonWords) {
+  std::string text;
+  for (std::uint32_t code = 0; code < 0x110000; code += code < 0x3000 ? 1 : 97)
+    if (code < 0xd800 || code > 0xdfff) base::append_utf8(code, text);
+  EXPECT_EQ(replaced("[\\W]+", text, ""), replaced("\\W+", text, ""));
+  EXPECT_EQ(replaced("(?i)[^\\W]+", text, ""), replaced("\\w+", text, ""));
+}
+
+// Masks rely on it in languages without spaces.
+TEST(Regex, WordEdgesAreThoseOfAscii) {
+  EXPECT_EQ(first("\\b\\d{4}\\b", "卡号4111已"), "4111");
   EXPECT_EQ(first("\\b\\w+\\b", "José"), "Jos");
 }
 
@@ -127,7 +147,8 @@ TEST(Regex, ThousandsOfWordClassesMatchAsAFewDo) {
                                     "[\\p{Han}.]\\w", "\\xe9|\\x{4e2d}",
                                     "[\\300-\\311]",  "\\Q\\中\\E|\\Q文\\E\\w",
                                     "(?i)k\\w|s",     "\\w\\b.",
-                                    "^\\w|.$",        "\\w*"})
+                                    "^\\w|.$",        "\\w*",
+                                    "[^α-β\\W]+",     "(?i)[\\W_]+"})
     EXPECT_EQ(replaced("(?:" + pattern + ")" + kManyWords, text, "<$0|$1|$2|$3>"),
               replaced(pattern, text, "<$0|$1|$2|$3>"))
         << pattern;
