@@ -8,6 +8,7 @@
 #include "query/engine/plan/rewrite.h"
 #include "query/engine/run/rereading.h"
 #include "query/expression/buckets/time_bucket.h"
+#include "query/spl2/commands/series_cut.h"
 #include "query/spl2/descriptor.h"
 
 namespace lynxdb::query {
@@ -43,7 +44,7 @@ Result<std::vector<OpenPipeline>> both_times(const Rereading& parts, const TimeS
                  "--since 1h, or earliest=-1h at the start of the query"};
   if (now.range.to_ns == INT64_MAX) now.range.to_ns = parts.options.now_ns;
   now.series = parts.before.series;
-  now.series_key = parts.before.series_key;
+  now.shared_series = parts.before.shared_series;
   Reading earlier = now;
   earlier.range = {shift.earlier(now.range.from_ns), shift.earlier(now.range.to_ns)};
   return std::vector<OpenPipeline>{std::bind_front(parts.open, now),
@@ -73,8 +74,7 @@ Result<> share_series(Rereading& parts, std::size_t place, const TimeShift& shif
   }
   if (series.contains(plain.aggregates.front().output + ": _time")) series.emplace(event::kTime);
   std::get<spl2::TimechartCommand>(parts.before.commands[place].node).limit = 0;
-  parts.before.series.emplace(series.begin(), series.end());
-  parts.before.series_key = plain.by->span.offset;
+  parts.before.shared_series[plain.by->span.offset].assign_range(series);
   return {};
 }
 
@@ -108,6 +108,57 @@ struct PairingAfter {
   }
 };
 
+// The expression with which chart or top applies its limit (series_cut.h), or null.
+auto cut_in(auto& command)
+    -> decltype(&std::get<spl2::EvalCommand>(command.node).assignments[0].expr) {
+  if (auto* eval = std::get_if<spl2::EvalCommand>(&command.node))
+    for (auto& each : eval->assignments)
+      if (each.field == spl2::kGroupState && each.expr->name == "if" && each.expr->args.size() == 3)
+        return &each.expr;
+  return nullptr;
+}
+
+// As share_series(), for the chart or top whose cut is at `place`.
+Result<> share_cut(Rereading& parts, std::size_t place, const TimeShift& shift) {
+  constexpr std::size_t kSharedMax = 100'000;
+  spl2::ExprPtr& cut = *cut_in(parts.before.commands[place]);
+  Rereading probe = parts;
+  probe.before.commands.resize(place + 1);
+  probe.before.commands.push_back({spl2::EvalCommand{{{"_key", cut->args[2], cut->span}}}, "eval"});
+  probe.before.needed = FieldSet::everything();
+  std::set<std::string> kept;
+  bool is_any_cut = false;
+  const std::vector<OpenPipeline> periods = TRY(both_times(probe, shift));
+  for (const OpenPipeline& open : periods) {
+    const OperatorPtr rows = TRY(open());
+    while (const std::optional<event::EventBatch> batch = TRY(rows->next())) {
+      const auto states = batch->column_or_nulls(spl2::kGroupState);
+      const auto keys = batch->column_or_nulls("_key");
+      for (std::size_t row = 0; row < batch->rows(); ++row)
+        if (event::sort_compare(states->view(row), event::ValueView::integer(spl2::kGroupCut)) == 0)
+          is_any_cut = true;
+        else if (kept.size() <= kSharedMax)
+          kept.insert(event::text(keys->view(row)));
+    }
+  }
+  if (!is_any_cut || kept.empty()) return {};
+  if (kept.size() > kSharedMax)
+    return Error{ErrorCode::kInvalidArgument, "chart or top keeps over 100,000 values to compare",
+                 "give it limit=0, or a lower limit"};
+  const auto node = [](spl2::Expr expr) {
+    return std::make_shared<const spl2::Expr>(std::move(expr));
+  };
+  spl2::Expr is_kept{.kind = spl2::ExprKind::kIn, .args = {cut->args[2]}};
+  for (const std::string& key : kept) is_kept.args.push_back(node({.literal = key}));
+  spl2::Expr state = *cut;
+  state.args = {node(std::move(is_kept)), node({.literal = spl2::kGroupKeptInBoth}),
+                node({.literal = spl2::kGroupCut})};
+  spl2::Expr shared = *cut;
+  shared.args[1] = node(std::move(state));
+  cut = node(std::move(shared));
+  return {};
+}
+
 void hint_at_false_pairs(const std::vector<spl2::Command>& commands, bool has_keys, Hints& hints) {
   const auto groups = std::ranges::find_if(commands, is_aggregating);
   if (groups == commands.end() && !has_keys)
@@ -115,8 +166,9 @@ void hint_at_false_pairs(const std::vector<spl2::Command>& commands, bool has_ke
   const auto drops_groups = [](const spl2::Command& command) {
     const auto* top = std::get_if<spl2::TopCommand>(&command.node);
     const auto* facets = std::get_if<spl2::FacetsCommand>(&command.node);
-    return (top != nullptr && top->limit != 0) || (facets != nullptr && facets->limit != 0) ||
-           is_filter(command) || command.name == "head" || command.name == "tail";
+    return (top != nullptr && top->limit != 0 && top->limit != spl2::kTopAll) ||
+           (facets != nullptr && facets->limit != 0) || is_filter(command) ||
+           command.name == "head" || command.name == "tail";
   };
   if (const auto found = std::find_if(groups, commands.end(), drops_groups);
       found != commands.end())
@@ -128,26 +180,30 @@ void hint_at_false_pairs(const std::vector<spl2::Command>& commands, bool has_ke
 }  // namespace
 
 Result<OperatorPtr> open_rereading(const spl2::CompareCommand& command, const Rereading& parts) {
+  const std::vector<spl2::Command>& commands = parts.before.commands;
   Pairing pairing;
-  for (const spl2::Command& before : parts.before.commands)
+  for (const spl2::Command& before : commands)
     std::visit(PairingAfter{pairing, spl2::field_use(before)}, before.node);
   if (!command.by.empty()) pairing.keys = command.by;
-  hint_at_false_pairs(parts.before.commands, !pairing.keys.empty(), parts.execution.hints);
+  hint_at_false_pairs(commands, !pairing.keys.empty(), parts.execution.hints);
   pairing.shift = {command.shift_ns, TRY(zone_named(command.zone))};
   const auto compare = [&](const Rereading& each) -> Result<OperatorPtr> {
     const auto answers = TRY(both_times(each, pairing.shift));
     return compare_answers(answers[0], answers[1], pairing, parts.execution);
   };
-  const auto chart = std::ranges::find_last_if(parts.before.commands, chooses_series);
-  if (chart.empty()) return compare(parts);
-  // Right behind the timechart its columns tell whether both periods chose alike, as most do.
-  if (chart.size() == 1) {
-    pairing.series_max = std::get<spl2::TimechartCommand>(chart.front().node).limit;
+  const auto chooses = [](const spl2::Command& each) {
+    return chooses_series(each) || cut_in(each) != nullptr;
+  };
+  // Right behind a lone timechart its columns tell whether both periods chose alike, as most do.
+  if (std::ranges::count_if(commands, chooses) == 1 && chooses_series(commands.back())) {
+    pairing.series_max = std::get<spl2::TimechartCommand>(commands.back().node).limit;
     if (OperatorPtr rows = TRY(compare(parts))) return rows;
     pairing.series_max = 0;
   }
   Rereading shared = parts;
-  TRY(share_series(shared, parts.before.commands.size() - chart.size(), pairing.shift));
+  for (std::size_t i = 0; i < commands.size(); ++i)
+    if (chooses(commands[i]))
+      TRY((chooses_series(commands[i]) ? share_series : share_cut)(shared, i, pairing.shift));
   return compare(shared);
 }
 

@@ -132,8 +132,9 @@ CompileContext PipelineBuilder::context(const Plan& plan, std::size_t place) con
   result.newest_first = has_later_ties_first(plan, place, options_.newest_first);
   result.any_order = plan.commands[place].any_order;
   if (const auto* chart = std::get_if<spl2::TimechartCommand>(&plan.commands[place].command.node)) {
-    if (series_ && !series_->empty() && chart->by &&
-        series_key_.value_or(chart->by->span.offset) == chart->by->span.offset)
+    if (chart->by && shared_series_.contains(chart->by->span.offset))
+      result.series = shared_series_.at(chart->by->span.offset);
+    else if (chart->by && series_ && !series_->empty())
       result.series = series_;
     const ScanRequest all;
     result.searched_from_ns = options_.from_ns;
@@ -421,8 +422,9 @@ Result<PipelineBuilder::Opened> PipelineBuilder::open_parallel_eventstats(
 
 OperatorPtr PipelineBuilder::aggregate(const Plan& plan, std::size_t place, OpenShard shard) {
   const spl2::Command& command = plan.commands[place].command;
-  const auto watch =
-      options_.newest_first && !series_ ? watch_series(plan, options_.now_ns) : nullptr;
+  const auto watch = options_.newest_first && !series_ && shared_series_.empty()
+                         ? watch_series(plan, options_.now_ns)
+                         : nullptr;
   if (watch != nullptr) shard.transforms.push_back(watch);
   const StepCountersPtr counters =
       step(command, place == plan.transforms ? "shard + coordinator" : "coordinator");
@@ -449,7 +451,7 @@ Rereading PipelineBuilder::rereading(const Plan& plan, std::size_t place, const 
       execution_,
       plan.sources};
   parts.before.series = series_;
-  parts.before.series_key = series_key_;
+  parts.before.shared_series = shared_series_;
   for (std::size_t before = 0; before < place; ++before)
     parts.before.commands.push_back(plan.commands[before].command);
   return parts;
@@ -495,7 +497,7 @@ Result<OperatorPtr> PipelineBuilder::open_reading(const Sources& sources, const 
   readings_.push_back(std::make_unique<PipelineBuilder>(query_, options, open, execution_));
   readings_.back()->is_reading_ = true;
   readings_.back()->series_ = reading.series;
-  readings_.back()->series_key_ = reading.series_key;
+  readings_.back()->shared_series_ = reading.shared_series;
   return readings_.back()->open_pipeline({sources, true, reading.commands, {}},
                                          {reading.needed, reading.any_order}, {});
 }
@@ -586,7 +588,7 @@ Result<OperatorPtr> PipelineBuilder::add_operator(const Plan& plan, std::size_t 
 std::vector<std::string> PipelineBuilder::hints() const {
   if (readings_.empty()) return hints_.all({});
   // A reading that was begun and given up has seen less than the last one.
-  const bool was_given_up = readings_.back()->series_ && !readings_.back()->series_key_;
+  const bool was_given_up = readings_.back()->series_.has_value();
   return hints_.all((was_given_up ? readings_.back() : readings_.front())->hints());
 }
 

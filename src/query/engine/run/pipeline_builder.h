@@ -120,10 +120,10 @@ class PipelineBuilder {
   std::vector<std::unique_ptr<PipelineBuilder>> readings_;
   bool is_reading_ = false;                         // One of another builder's readings_.
   std::optional<std::vector<std::string>> series_;  // Reading::series
-  std::optional<std::uint32_t> series_key_;         // Reading::series_key
-  std::shared_ptr<const ViewSchema> main_view_;     // Null: the main pipeline reads none.
-  RemoteGroups* remote_groups_ = nullptr;           // Of the source opened last.
-  std::optional<LateFields> late_;                  // Likewise.
+  decltype(Reading::shared_series) shared_series_;
+  std::shared_ptr<const ViewSchema> main_view_;  // Null: the main pipeline reads none.
+  RemoteGroups* remote_groups_ = nullptr;        // Of the source opened last.
+  std::optional<LateFields> late_;               // Likewise.
   QueryProfile profile_;
   QueryHints hints_;
 };

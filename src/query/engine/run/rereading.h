@@ -3,6 +3,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -24,7 +25,8 @@ struct Reading {
   // Of all fields, as in ScanRequest. The source may ignore them.
   std::function<bool(std::string_view)> is_unread{};
   std::vector<std::string> instead_of_raw{};
-  std::optional<std::uint32_t> series_key{};  // The offset of the `by` key that `series` is for.
+  // What the timecharts before a compare keep, by the offset of their `by` key.
+  std::map<std::uint32_t, std::vector<std::string>> shared_series{};
 };
 
 struct Rereading {

@@ -8,6 +8,7 @@
 #include "query/spl2/commands/aggregate_results.h"
 #include "query/spl2/commands/command_parsers.h"
 #include "query/spl2/commands/empty_bins.h"
+#include "query/spl2/commands/series_cut.h"
 #include "query/spl2/expansion/generated.h"
 #include "query/spl2/expansion/rewriter.h"
 #include "query/spl2/printing/name_printer.h"
@@ -159,23 +160,23 @@ class Chart {
     // Under one name, missing and remaining values are one column.
     out_.eval("_place", out_.call("if", {out_.call("isnull", {y}),
                                          out_.value(null_ == other_ ? 2 : 1), out_.value(0)}));
-    if (limit > 0) keep_largest(limit, use_other_ && !merge.empty());
-    name_columns();
+    const bool has_other = limit > 0 && use_other_ && !merge.empty();
+    if (limit > 0) keep_largest(limit, has_other);
+    name_columns(has_other);
     if (merge.empty())
       out_.sort({"_place", y_});
     else
       out_.add("stats", StatsCommand{std::move(merge), out_.keys({"_place", y_, x_})});
   }
 
-  void name_columns() {
+  void name_columns(bool has_other) {
     const ExprPtr y = out_.field(y_);
     const auto is = [&](const char* field, int place) {
       return out_.binary(out_.field(field), Op::kEq, out_.value(place));
     };
-    out_.add("eventstats",
-             EventstatsCommand{{out_.aggregate("max", out_.field("_place"), "_last_place")}, {}});
+    const ExprPtr has_rest = has_other ? add_any_cut(out_) : out_.value(false);
     const ExprPtr like_null = out_.all({out_.value(use_null_), out_.is_spelled_like(y, null_)});
-    const ExprPtr like_other = out_.all({is("_last_place", 2), out_.is_spelled_like(y, other_)});
+    const ExprPtr like_other = out_.all({has_rest, out_.is_spelled_like(y, other_)});
     const ExprPtr own = out_.binary(y, Op::kConcat, out_.value(" (value)"));
     out_.eval(y_, out_.call("case", {is("_place", 2), out_.value(other_), is("_place", 1),
                                      out_.value(null_), like_null, own, like_other, own, y}));
@@ -188,9 +189,10 @@ class Chart {
              EventstatsCommand{{out_.aggregate("sum", first, "_size")}, out_.keys({y_})});
     out_.add("sort", SortCommand{{{"_size", true, out_.span()}, {y_, false, out_.span()}}});
     out_.running(out_.aggregate("dc", y, "_rank"));
-    const ExprPtr within =
-        out_.binary(out_.field("_rank"), Op::kLe, out_.value(static_cast<std::int64_t>(limit)));
-    const ExprPtr stays = out_.call("if", {out_.call("isnull", {y}), out_.value(true), within});
+    const ExprPtr beyond =
+        out_.binary(out_.field("_rank"), Op::kGt, out_.value(static_cast<std::int64_t>(limit)));
+    const ExprPtr is_cut = add_cut(out_, out_.all({out_.call("isnotnull", {y}), beyond}), {y_});
+    const ExprPtr stays = out_.call("if", {is_cut, out_.value(false), out_.value(true)});
     if (has_other)
       out_.eval("_place", out_.call("if", {stays, out_.field("_place"), out_.value(2)}));
     else if (use_other_ && context_.splunk())

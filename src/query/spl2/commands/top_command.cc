@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "query/spl2/commands/command_parsers.h"
+#include "query/spl2/commands/series_cut.h"
 #include "query/spl2/expansion/rewriter.h"
 #include "query/spl2/flow/flow_parsers.h"
 #include "query/spl2/syntax/field_list_parser.h"
@@ -23,21 +24,18 @@ class Top {
       if (!read_argument()) return false;
     if (fields_.empty()) return context_.fail_here(fmt::format("{} needs a field", word_));
     if (count_.name == percent_.name) return fail_same_name(out_.span(), count_.name);
-    const std::uint64_t limit = has_other_ ? std::exchange(limit_, kAll) : kAll;
+    const std::uint64_t limit = has_other_ ? std::exchange(limit_, kTopAll) : kTopAll;
     if (fields_.size() == 1)
       out_.add(word_, TopCommand{word_ == "rare", limit_, fields_.front(), by_});
     else
       count_combinations();
-    if (limit < kAll) add_other_row(limit);
+    if (limit < kTopAll) add_other_row(limit);
     if (context_.splunk() && percent_.is_shown)
       out_.eval("percent", out_.call("round", {out_.field("percent"), out_.value(6)}));
     return finish_column("count", count_) && finish_column("percent", percent_);
   }
 
  private:
-  // For limit=0.
-  static constexpr std::uint64_t kAll = 1'000'000'000'000;
-
   struct Column {
     std::string name;
     bool is_shown = true;
@@ -63,7 +61,7 @@ class Top {
   bool read_limit() {
     const std::optional<std::uint64_t> limit = read_count(context_);
     has_limit_ = true;
-    limit_ = limit.value_or(0) > 0 ? *limit : kAll;
+    limit_ = limit.value_or(0) > 0 ? *limit : kTopAll;
     return limit.has_value();
   }
 
@@ -131,9 +129,10 @@ class Top {
     out_.number_rows("_rank", by_);
     const ExprPtr rank = out_.field("_rank");
     const ExprPtr last = out_.value(static_cast<std::int64_t>(limit));
-    const ExprPtr is_rest = out_.binary(rank, Op::kGt, last);
-    out_.add("eventstats", EventstatsCommand{{out_.aggregate("max", rank, "_last_rank")}, {}});
-    const ExprPtr has_rest = out_.binary(out_.field("_last_rank"), Op::kGt, last);
+    Names keys = by_;
+    keys.insert(keys.end(), fields_.begin(), fields_.end());
+    const ExprPtr is_rest = add_cut(out_, out_.binary(rank, Op::kGt, last), keys);
+    const ExprPtr has_rest = add_any_cut(out_);
     for (const std::string& name : fields_) {
       const ExprPtr value = out_.field(name);
       const ExprPtr clashes = out_.all({has_rest, out_.is_spelled_like(value, other_)});
@@ -141,10 +140,8 @@ class Top {
       out_.eval(name, out_.call("case", {is_rest, out_.value(other_), clashes, own, value}));
     }
     out_.eval("_rank",
-              out_.call("if", {is_rest, out_.binary(last, Op::kAdd, out_.value(1)), rank}));
-    Names keys = by_;
-    keys.emplace_back("_rank");
-    keys.insert(keys.end(), fields_.begin(), fields_.end());
+              out_.call("if", {is_rest, out_.value(static_cast<std::int64_t>(kTopAll)), rank}));
+    keys.emplace(keys.begin() + std::ssize(by_), "_rank");
     out_.add("stats", StatsCommand{{out_.aggregate("sum", out_.field("count"), "count"),
                                     out_.aggregate("sum", out_.field("percent"), "percent")},
                                    out_.keys(keys)});
