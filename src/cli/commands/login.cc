@@ -1,4 +1,5 @@
 // lynxdb login, logout: a key or a session is checked and kept for later commands, or forgotten.
+#include <fmt/ranges.h>
 #include <termios.h>
 #include <unistd.h>
 
@@ -142,9 +143,10 @@ Result<int> log_in(Session session) {
     login.is_session = auth::is_session(known);
   }
   TRY(logins.save());
-  std::string rights = "scope " + json_string_member(key, "scope");
-  for (const std::string& role : base::Json(key)["roles"].texts())
-    rights = (rights == "scope none" ? "" : rights + ", ") + "role " + role;
+  // An API key has either roles or a scope.
+  const std::vector<std::string> roles = base::Json(key)["roles"].texts();
+  const std::string rights = roles.empty() ? "scope " + json_string_member(key, "scope")
+                                           : fmt::format("role {}", fmt::join(roles, ", role "));
   const std::string who =
       auth::is_person(known)
           ? " as " + known.name + " until " + json_string_member(key, "expires_at")
