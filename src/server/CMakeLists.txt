@@ -26,7 +26,7 @@ lynxdb_module(server
           loki/tail_messages.cc loki/tail_route.cc
           loki/rule_routes.cc loki/rule_states.cc
           lookups/lookup_routes.cc lookups/query_writer.cc
-          metrics/cluster_status.cc metrics/memory_report.cc metrics/metric_names.cc metrics/store_status.cc
+          metrics/cluster_status.cc metrics/memory_report.cc metrics/store_status.cc
           pipelines/pipeline_routes.cc
           query/batch_request.cc query/batch_route.cc query/cache_routes.cc query/explain_reads.cc query/histogram_query.cc
           query/http_queries.cc query/internal_query.cc query/json_values.cc query/query_request.cc

@@ -15,7 +15,6 @@
 #include "server/loki/rule_routes.h"
 #include "server/loki/tail_route.h"
 #include "server/metrics/memory_report.h"
-#include "server/metrics/metric_names.h"
 #include "server/query/batch_route.h"
 #include "server/query/cache_routes.h"
 #include "server/receivers/receiver_routes.h"
@@ -70,7 +69,6 @@ class RunningServer final : public Server {
         node_(services.parts),
         listener_(std::move(listener)),
         gate_(services.authority, node_.log, config.http),
-        metric_names_(gate_),
         socket_doors_(services.ingester, gate_, *services.shippers, node_.log),
         query_(services.queries, services.activities),
         tails_(node_.clock, config.tail.max_concurrent_sessions, config.tail.max_session_duration,
@@ -95,7 +93,6 @@ class RunningServer final : public Server {
     memory_.configure(config);
     add_routes(config, parts);
     gate_.configure(config, listener_->urls());
-    metric_names_.configure(config.auth);
     Front& front = listener_->front();
     front.set_tracker(track_deliveries(services.shippers));
     front.set_files(config.no_ui ? Front::Files(disabled_page_response)
@@ -128,7 +125,6 @@ class RunningServer final : public Server {
     TRY(listener_->reload(config));
     TRY(socket_doors_.reload(config));
     gate_.configure(config, listener_->urls());
-    metric_names_.configure(config.auth);
     definitions_.reload(config);
     memory_.configure(config);
     return {};
@@ -191,7 +187,6 @@ class RunningServer final : public Server {
             .flush = node_.flush,
             .retention = node_.retention,
             .limit_hits = &services_.limit_hits,
-            .metric_names = &metric_names_,
             .metadata = &node_.metadata,
             .catch_up = node_.catch_up,
             .sink = &node_.sink,
@@ -258,7 +253,6 @@ class RunningServer final : public Server {
   // Stopped first and destroyed last, since tasks may still hold its requests.
   const std::unique_ptr<Listener> listener_;
   Gate gate_;
-  MetricNames metric_names_;
   SocketDoors socket_doors_;
   HttpQueries query_;
   EventStreams tails_;

@@ -202,6 +202,20 @@ Result<> Gate::check_own_site(const Request& request) const {
   return check_site(request.headers, true, cors_origins_);
 }
 
+bool Gate::shows_metric_names(const Request& request) {
+  // A request has a caller only if its key was checked.
+  if (request.caller != nullptr || authority_.mode() != auth::Mode::kEnforce ||
+      setup()->config.auth.public_metric_names == "show")
+    return true;
+  // A scrape without a key is allowed, so it must not be audited as a refusal.
+  if (!auth::holds_token(credentials_of(request).token)) return false;
+  Request head = request;
+  Route route;
+  route.pattern = "/metrics";
+  route.needs = auth::Permission::kMonitor;
+  return !admit(head, route).has_value();
+}
+
 std::optional<ApiError> Gate::check_key(const metadata::ApiKey* key) {
   // Shippers drop what gets a 401.
   if (key == nullptr && !authority_.knows_keys())

@@ -41,6 +41,8 @@ class Gate {
   // When its stream or job has ended. Does nothing without a caller.
   static void audit_result(const Request& request, const std::string& query_id = "");
 
+  // Whether /metrics gives it the series that name indexes, sources, keys and pipelines.
+  bool shows_metric_names(const Request& request);
   // For routes that are open to all, but not to other pages. Errors: kForbidden.
   Result<> check_own_site(const Request& request) const;
   // Once no more requests come. Idempotent.

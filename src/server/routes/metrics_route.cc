@@ -15,7 +15,6 @@
 #include "server/backup/backup_api.h"
 #include "server/live/event_streams.h"
 #include "server/metrics/memory_report.h"
-#include "server/metrics/metric_names.h"
 #include "server/query/cache_routes.h"
 #include "server/routes/metrics_page.h"
 #include "server/routes/routes.h"
@@ -172,7 +171,7 @@ void add_metrics_route(Router& router, Api& api) {
               .handler =
                   [&api](const ExchangePtr& exchange) {
                     exchange->respond(
-                        metrics_response(api, api.metric_names->are_shown_to(exchange->request())));
+                        metrics_response(api, api.gate.shows_metric_names(exchange->request())));
                   },
               .always = true});
 }

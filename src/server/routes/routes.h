@@ -65,7 +65,6 @@ class DefinitionRoutes;  // server/definitions/definition_routes.h
 class EventStreams;      // server/live/event_streams.h
 class Gate;              // server/auth/gate.h
 class MemoryReport;      // server/metrics/memory_report.h
-class MetricNames;       // server/metrics/metric_names.h
 class RouteQueue;        // server/routes/route_queue.h
 struct QueryRequest;     // server/query/query_request.h
 
@@ -106,7 +105,6 @@ struct Api {
   services::FlushAll flush{};
   indexes::RetentionManager* retention = nullptr;
   base::LimitHits* limit_hits = nullptr;
-  const MetricNames* metric_names = nullptr;
   metadata::MetadataStore* metadata = nullptr;
   std::function<bool()> catch_up{};  // Empty on a single server.
   const ingest::EventSink* sink = nullptr;
