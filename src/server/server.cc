@@ -71,9 +71,9 @@ class RunningServer final : public Server {
         gate_(services.authority, node_.log, config.http),
         socket_doors_(services.ingester, gate_, *services.shippers, node_.log),
         query_(services.queries, services.activities),
-        tails_(node_.clock, config.tail.max_concurrent_sessions, config.tail.max_session_duration,
-               "tails", services.limit_hits),
-        job_streams_(node_.clock, config.tail.max_concurrent_sessions,
+        tails_(services.authority, config.tail.max_concurrent_sessions,
+               config.tail.max_session_duration, "tails", services.limit_hits),
+        job_streams_(services.authority, config.tail.max_concurrent_sessions,
                      config.tail.max_session_duration, "job_streams", services.limit_hits),
         definitions_(
             {catalog::builtin_kinds(), node_.metadata, node_.clock, node_.catch_up, node_.log,

@@ -44,6 +44,7 @@ class JournalUpload final : public Upload, public std::enable_shared_from_this<J
  public:
   JournalUpload(Api& api, const Request& request)
       : ingester_(api.ingest),
+        authority_(api.gate.authority()),
         client_(request.client),
         wrong_type_(check_journal_type(request)),
         is_still_let_in_(api.gate.watch(request)),
@@ -63,6 +64,10 @@ class JournalUpload final : public Upload, public std::enable_shared_from_this<J
   }
 
   void work(Done done) override {
+    if (authority_.is_catching_up())
+      return done({.next = Step::Next::kAgain,
+                   .refusal = api_error({ErrorCode::kUnavailable, "this node is catching up"})});
+    if (const auto why = objection()) return done({.next = Step::Next::kRefusal, .refusal = *why});
     const auto refusal =
         ingester_.submit(client_, [self = shared_from_this(), done] { self->store(done); });
     if (refusal) done(step_for(*refusal));
@@ -128,6 +133,7 @@ class JournalUpload final : public Upload, public std::enable_shared_from_this<J
   }
 
   ingest::Ingester& ingester_;
+  const auth::Authority& authority_;
   const std::string client_;
   const std::optional<ApiError> wrong_type_;
   const std::function<bool()> is_still_let_in_;

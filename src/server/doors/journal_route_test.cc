@@ -141,5 +141,24 @@ TEST_F(JournalKeys, OneThatMayNotIsRefusedAndOneThatIsRevokedEndsItsUpload) {
   EXPECT_EQ(std::ranges::count(store_.values("_source"), "journal"), 1);
 }
 
+TEST_F(JournalKeys, AResumedNodeHoldsAnUploadUntilItKnowsItsKey) {
+  restart_in_cluster();
+  const std::string key = make_key("host", R"("scope":"ingest")");
+  RawClient sender = client();
+  sender.send(chunked_post("/upload", bearer(key)));
+  int entries = 0;
+  sender.send(chunk(journal_of(entries++, 1)));
+  for (const std::string& revoked : {std::string(), key}) {
+    ASSERT_TRUE(stores_journal(store_, entries));
+    resume_after_pause();
+    sender.send(chunk(journal_of(entries, 1)));
+    std::this_thread::sleep_for(700ms);
+    EXPECT_EQ(std::ranges::count(store_.values("_source"), "journal"), entries++);
+    catch_up(revoked);
+  }
+  EXPECT_EQ(sender.read_response().status, 401);
+  EXPECT_EQ(std::ranges::count(store_.values("_source"), "journal"), 2);
+}
+
 }  // namespace
 }  // namespace lynxdb::server::testing

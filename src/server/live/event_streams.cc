@@ -52,6 +52,8 @@ void EventStream::open() {
 }
 
 Result<> EventStream::write(std::string events) {
+  while (authority_.is_catching_up()) TRY(pause(std::chrono::milliseconds(20)));
+  if (!is_allowed_()) stop();
   TRY(cancellation_.check());
   open();
   if (request().caller != nullptr) request().caller->count_bytes(events.size());
@@ -96,6 +98,7 @@ void EventStream::stop(std::optional<ApiError> why) {
 }
 
 void EventStream::look_after() {
+  if (!is_allowed_()) stop();
   // Its thread is in a long query: proxies must not take the silence for the end.
   constexpr std::chrono::seconds kOverdue = kHeartbeat + std::chrono::seconds(4);
   if (is_open_ && !protocol_.is_websocket && clock_.monotonic() - last_beat_.load() >= kOverdue)
@@ -129,10 +132,10 @@ void EventStream::finish() {
   body_->finish();
 }
 
-EventStreams::EventStreams(const base::Clock& clock, std::size_t streams_max,
+EventStreams::EventStreams(const auth::Authority& authority, std::size_t streams_max,
                            std::chrono::nanoseconds duration_max, std::string_view limit,
                            base::LimitHits& hits)
-    : clock_(clock),
+    : authority_(authority),
       streams_max_(streams_max),
       limit_(limit),
       hits_(hits),
@@ -156,14 +159,15 @@ void EventStreams::look_after() {
   const base::MutexLock lock(mutex_);
   forget_finished();
   for (const Running& each : running_) {
-    if (!each.is_allowed() || clock_.monotonic() - each.began >= duration_max_) each.stream->stop();
+    if (authority_.clock().monotonic() - each.began >= duration_max_) each.stream->stop();
     each.stream->look_after();
   }
 }
 
 void EventStreams::start(const ExchangePtr& exchange, std::function<bool()> is_allowed,
                          std::function<void(const EventStreamPtr&)> work, StreamProtocol protocol) {
-  const auto stream = std::make_shared<EventStream>(exchange, clock_, protocol);
+  const auto stream =
+      std::make_shared<EventStream>(exchange, authority_, std::move(is_allowed), protocol);
   exchange->set_on_cancel([weak = std::weak_ptr(stream)] {
     if (const EventStreamPtr left = weak.lock()) left->stop();
   });
@@ -179,7 +183,7 @@ void EventStreams::start(const ExchangePtr& exchange, std::function<bool()> is_a
     if (is_stopped_) refusal = come_back();
     if (!is_stopped_ && share_.admits(tenant)) {
       share_.take(tenant);
-      return running_.push_back({stream, tenant, std::move(is_allowed), clock_.monotonic(),
+      return running_.push_back({stream, tenant, authority_.clock().monotonic(),
                                  std::jthread([stream, work = std::move(work)] {
                                    work(stream);
                                    stream->finish();

@@ -20,6 +20,7 @@
 #include "server/http/body_stream.h"
 #include "server/http/errors.h"
 #include "server/http/exchange.h"
+#include "services/auth/authority.h"
 
 namespace lynxdb::server {
 
@@ -40,18 +41,22 @@ class EventStream {
  public:
   static constexpr std::chrono::seconds kHeartbeat{15};
 
-  EventStream(ExchangePtr exchange, const base::Clock& clock, StreamProtocol protocol = {})
+  EventStream(ExchangePtr exchange, const auth::Authority& authority,
+              std::function<bool()> is_allowed, StreamProtocol protocol)
       : exchange_(std::move(exchange)),
-        clock_(clock),
+        authority_(authority),
+        clock_(authority.clock()),
+        is_allowed_(std::move(is_allowed)),
         protocol_(protocol),
-        last_beat_(clock.monotonic()) {}
+        last_beat_(clock_.monotonic()) {}
 
   const Request& request() const { return exchange_->request(); }
   const query::Cancellation& cancellation() const { return cancellation_; }
 
   // Answers 200 or 101; until then a failure is an answer of its own. Idempotent.
   void open();
-  // Whole events. Blocks while the client is behind. Errors: kCancelled, nobody reads any more.
+  // Whole events. Blocks while the client is behind or the node doubts its keys.
+  // Errors: kCancelled, nobody reads or may read any more.
   Result<> write(std::string events);
   Result<> send(std::string_view name, std::string_view data, std::string_view id = "");
   // If one is due. `waits_for`: why nothing can be sent now.
@@ -69,7 +74,9 @@ class EventStream {
   void finish() EXCLUDES(mutex_);
 
   const ExchangePtr exchange_;
+  const auth::Authority& authority_;
   const base::Clock& clock_;
+  const std::function<bool()> is_allowed_;
   const StreamProtocol protocol_;
   const std::shared_ptr<BodyStream> body_ = std::make_shared<BodyStream>();
   query::Cancellation cancellation_;
@@ -89,7 +96,7 @@ class EventStreams {
  public:
   // Tenants share `streams_max` (base/fair_share.h). `limit` is its name in `hits`. The references
   // must outlive it.
-  EventStreams(const base::Clock& clock, std::size_t streams_max,
+  EventStreams(const auth::Authority& authority, std::size_t streams_max,
                std::chrono::nanoseconds duration_max, std::string_view limit,
                base::LimitHits& hits);
   ~EventStreams() { join(); }
@@ -108,7 +115,6 @@ class EventStreams {
   struct Running {
     EventStreamPtr stream;
     std::string tenant;
-    std::function<bool()> is_allowed;
     base::Clock::Monotonic began;
     std::jthread thread;
   };
@@ -116,7 +122,7 @@ class EventStreams {
   void forget_finished() REQUIRES(mutex_);
   void look_after() EXCLUDES(mutex_);
 
-  const base::Clock& clock_;
+  const auth::Authority& authority_;
   const std::size_t streams_max_;
   const std::string limit_;
   base::LimitHits& hits_;

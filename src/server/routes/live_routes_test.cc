@@ -2,6 +2,7 @@
 // nodes.
 #include <thread>
 
+#include "ingest/core/lines.h"
 #include "server/testing/keys_fixture.h"
 
 namespace lynxdb::server {
@@ -53,6 +54,25 @@ TEST_F(LiveTest, ATailShowsAKeyItsSourcesAloneAndEndsWithTheKey) {
   const auto response = tail.read_response();
   EXPECT_EQ(response.status, 200);
   EXPECT_THAT(response.body, AllOf(HasSubstr("old line"), Not(HasSubstr("secret"))));
+}
+
+TEST_F(LiveTest, AResumedNodeHoldsItsTailsUntilItKnowsTheirKeys) {
+  restart_in_cluster();
+  const std::string revoked = make_key("revoked");
+  testing::RawClient ending = client();
+  testing::RawClient staying = client();
+  ending.send(testing::get("/api/v1/tail", bearer(revoked)));
+  staying.send(testing::get("/api/v1/tail", bearer(root_)));
+  ASSERT_TRUE(receives(ending, "catchup_done") && receives(staying, "catchup_done"));
+  resume_after_pause();
+  ingest::store_lines(services_->ingester,
+                      {.body = ingest::make_body("after the pause"), .hints = {}, .origin = {}},
+                      [](const ingest::LinesOutcome&) {});
+  std::this_thread::sleep_for(std::chrono::milliseconds(700));  // Longer than any tick of a tail.
+  catch_up(revoked);
+  EXPECT_TRUE(receives(staying, "after the pause"));
+  EXPECT_THAT(ending.read_response().body,
+              AllOf(HasSubstr("catchup_done"), Not(HasSubstr("pause"))));
 }
 
 TEST_F(LiveTest, ATailResumesBehindAnId) {

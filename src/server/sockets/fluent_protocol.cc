@@ -31,9 +31,12 @@ class FluentSession final : public Session {
   Result<> take(std::string_view bytes) override {
     acks_.remove_if([](const std::shared_ptr<Ack>& ack) { return ack->is_settled; });
     if (failure_) return *failure_;
-    if (!bytes.empty() && admission_.still_holds && !admission_.still_holds())
-      return Error{ErrorCode::kForbidden, "its API key, or auth.mode, has changed"};
     values_.feed(bytes);
+    const bool needs_check = !bytes.empty() || is_paused_;
+    is_paused_ = needs_check && admission_.is_in_doubt && admission_.is_in_doubt();
+    if (is_paused_) return {};
+    if (needs_check && admission_.still_holds && !admission_.still_holds())
+      return Error{ErrorCode::kForbidden, "its API key, or auth.mode, has changed"};
     if (handshake_) TRY(shake_hands());
     is_paused_ = takes_chunks_ && link_.key != nullptr && link_.queue.must_pause(*link_.key);
     while (!handshake_ && !link_.queue.is_full()) {
@@ -166,7 +169,7 @@ class FluentSession final : public Session {
   std::list<std::shared_ptr<Ack>> acks_;
   std::optional<Error> failure_;
   bool takes_chunks_ = true;
-  bool is_paused_ = false;  // Its key is over a quota.
+  bool is_paused_ = false;  // Its key is in doubt, or over a quota.
 };
 
 }  // namespace

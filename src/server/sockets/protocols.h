@@ -20,6 +20,7 @@ std::unique_ptr<DatagramReader> make_gelf_reader();
 struct Admission {
   std::function<Result<>(std::string_view source)> check_source{};
   std::function<bool()> still_holds{};
+  std::function<bool()> is_in_doubt{};  // still_holds cannot tell for now.
   metadata::ApiKeyPtr key{};
 };
 

@@ -53,7 +53,8 @@ Result<Admission> admit_fluent(Gate& gate, const std::string& index, std::string
   if (gate.defers(route)) return Error{ErrorCode::kUnavailable, "this node is catching up"};
   if (const std::optional<Response> refusal = gate.admit(head, route))
     return Error{ErrorCode::kForbidden, refusal->body};
-  Admission admission{.still_holds = gate.watch(head)};
+  Admission admission{.still_holds = gate.watch(head),
+                      .is_in_doubt = [&gate] { return gate.authority().is_catching_up(); }};
   if (head.caller != nullptr)
     admission.check_source = [caller = head.caller, index](std::string_view source) {
       return caller->check_write(index, source);

@@ -2,6 +2,8 @@
 // holds Fluent's senders to their API keys.
 #include <openssl/sha.h>
 
+#include <thread>
+
 #include "ingest/protocols/fluent/pack_testing.h"
 #include "server/auth/exposure.h"
 #include "server/sockets/sender_testing.h"
@@ -51,10 +53,13 @@ class FluentKeys : public server::testing::KeysTest {
     return pong;
   }
 
-  bool is_acknowledged(std::string_view tag) {
+  void send_chunk(std::string_view tag) {
     namespace pack = forward::pack;
     sender_->send(pack::array({pack::text(tag), pack::array({pack::entry("a")}),
                                pack::map({{"chunk", pack::text("1")}})}));
+  }
+  bool is_acknowledged(std::string_view tag) {
+    send_chunk(tag);
     return !sender_->receive().empty();
   }
 
@@ -81,6 +86,21 @@ TEST_F(FluentKeys, AKeyWritesOnlyWhatItIsBoundTo) {
   EXPECT_FALSE(is_acknowledged("bank"));
   connect(make_key("elsewhere", R"("scope":"ingest","indexes":["web"])"));
   EXPECT_FALSE(is_acknowledged("shop"));
+}
+
+TEST_F(FluentKeys, AResumedNodeHoldsAConnectionUntilItKnowsItsKey) {
+  restart_in_cluster();
+  const std::string key = make_key("shipper", R"("scope":"ingest")");
+  ASSERT_THAT(connect(key), HasSubstr("true"));
+  for (const std::string tag : {"valid", "revoked"}) {
+    resume_after_pause();
+    send_chunk(tag);
+    std::this_thread::sleep_for(std::chrono::milliseconds(200));
+    EXPECT_FALSE(sender_->has_news());
+    catch_up(tag == "revoked" ? key : "");
+    EXPECT_EQ(sender_->receive().empty(), tag == "revoked");
+    EXPECT_EQ(std::ranges::contains(store_.values("_source"), tag), tag == "valid");
+  }
 }
 
 TEST_F(FluentKeys, ObservingCutsNobodyOff) {

@@ -4,6 +4,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <atomic>
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -45,7 +47,8 @@ class ApiTest : public ::testing::Test {
                      .metadata = *metadata_,
                      .clock = clock_,
                      .node_name = "test",
-                     .root_key = {.tell = [this](std::string_view token) { root_ = token; }}});
+                     .root_key = {.tell = [this](std::string_view token) { root_ = token; }},
+                     .catch_up = catch_up_});
     services_->start(config_);
     server_ = Server::start(config_, *services_,
                             {.monitor = store_, .version = "1.2.3", .cluster_id = "c-1"},
@@ -106,6 +109,8 @@ class ApiTest : public ::testing::Test {
   io::MemoryFileSystem files_{clock_};
   std::unique_ptr<metadata::LocalMetadata> metadata_ =
       metadata::LocalMetadata::open(files_, {.directory = "metadata"}).value();
+  std::function<bool()> catch_up_;  // Empty: a single server.
+  std::atomic<bool> has_quorum_{true};
   std::string root_;  // The first key, once the server has made it.
   std::unique_ptr<services::Services> services_;
   std::unique_ptr<Server> server_;  // Last: it uses the store.

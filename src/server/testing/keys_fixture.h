@@ -65,6 +65,20 @@ class KeysTest : public ApiTest {
     server_.reset();
     server();
   }
+  void restart_in_cluster() {
+    catch_up_ = [this] { return has_quorum_.load(); };
+    restart();
+  }
+  // Of a node in a cluster, which then doubts its keys until catch_up().
+  void resume_after_pause() {
+    has_quorum_ = false;
+    clock_.advance(std::chrono::seconds(10));
+  }
+  void catch_up(const std::string& revoked_token = "") {
+    auth::Keyring& keys = services_->authority.keys();
+    if (!revoked_token.empty()) LYNXDB_CHECK(keys.revoke(keys.find(revoked_token)->id).has_value());
+    has_quorum_ = true;
+  }
 };
 
 }  // namespace lynxdb::server::testing
