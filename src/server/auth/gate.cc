@@ -228,10 +228,9 @@ std::optional<ApiError> Gate::check_key(const metadata::ApiKey* key) {
     return invalid_key(
         auth::is_session(*key) ? "the session has ended" : "the token has expired or was revoked",
         "sign in again, in a terminal with lynxdb login");
-  // Personal tokens are also made behind a proxy.
-  if (const auto ways = auth::is_person(*key) ? people_->setup() : nullptr; ways && !ways->provider)
-    if (auth::is_session(*key) || ways->config.proxy.user_header.empty())
-      return invalid_key("this node has no settings for that sign-in", "use an API key");
+  if (auth::is_person(*key) && !people_->setup()->has_issued(*key))
+    return invalid_key("this node has no settings for that sign-in",
+                       "sign in again, or use an API key");
   if (key->is_revoked()) return invalid_key("the API key was revoked");
   if (key->has_expired(now_ns)) {
     ApiError expired = invalid_key("the API key has expired");

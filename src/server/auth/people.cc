@@ -25,6 +25,12 @@ Result<> check_sent_once(const Headers& headers, const std::string& name) {
 
 }  // namespace
 
+bool SignInSetup::has_issued(const metadata::ApiKey& key) const {
+  const std::string mark = auth::provider_mark_of(key);
+  if (mark.empty() && !auth::is_session(key)) return !config.proxy.user_header.empty();
+  return provider != nullptr && (mark.empty() || mark == auth::provider_mark(config.oidc.issuer));
+}
+
 std::string_view SignInSetup::named_by_proxy(const Request& head) const {
   if (config.proxy.user_header.empty()) return "";
   const std::optional<base::IpAddress> peer = base::parse_ip_address(head.peer);

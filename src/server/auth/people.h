@@ -26,6 +26,8 @@ struct SignInSetup {
   std::vector<config::GroupRule> rules;
   std::unique_ptr<signin::Provider> provider;  // Null: there is none.
 
+  // Whether the session or personal token comes from this provider or proxy.
+  bool has_issued(const metadata::ApiKey& key) const;
   // Whom a proxy has named, if the request's peer is a trusted one; else "".
   std::string_view named_by_proxy(const Request& head) const;
   // The groups and the key of that person. Errors of both: kForbidden.

@@ -1,6 +1,7 @@
 // Only a trusted peer can name a person; sessions end; a provider that is away harms nobody else.
 #include "server/testing/keys_fixture.h"
 #include "services/auth/keyring.h"
+#include "services/auth/token.h"
 
 namespace lynxdb::server {
 namespace {
@@ -18,7 +19,7 @@ class PeopleTest : public testing::KeysTest {
     sign_in_.oidc.issuer = "http://127.0.0.1:" + std::to_string(server().port());  // Answers 404.
     reload();
     return auth::Keyring(*metadata_, clock_)
-        .open_session({.name = name, .scope = scope}, std::chrono::hours(1))
+        .open_session({.name = name, .scope = scope}, std::chrono::hours(1), sign_in_.oidc.issuer)
         .value();
   }
   std::string audit(const std::string& filter) {
@@ -100,6 +101,40 @@ TEST_F(PeopleTest, SessionsAndTokensEndWithTheSettingsForSigningIn) {
   EXPECT_THAT(statuses(), ::testing::ElementsAre(401, 200, 200));
   sign_in_.proxy = {};
   EXPECT_THAT(statuses(), ::testing::ElementsAre(401, 401, 200));
+}
+
+TEST_F(PeopleTest, SessionsAndTokensHoldOnlyWithTheirOwnProviderOrProxy) {
+  const auto token_by = [&](const std::string& headers) {
+    return member(ask_post("/api/v1/auth/tokens", R"({"description":"d"})", headers), "token");
+  };
+  sign_in_.groups.emplace_back("user:ana=query");
+  const std::string session = session_of("ana", metadata::KeyScope::kQuery).token;
+  const std::string by_session = token_by(bearer(session));
+  const std::string by_proxy = token_by(bo_);
+  const auto statuses = [&] {
+    reload();
+    return std::vector{status_of(bearer(session)), status_of(bearer(by_session)),
+                       status_of(bearer(by_proxy))};
+  };
+  EXPECT_THAT(statuses(), ::testing::ElementsAre(200, 200, 200));
+  const auto proxy = std::exchange(sign_in_.proxy, {});
+  EXPECT_THAT(statuses(), ::testing::ElementsAre(200, 200, 401));
+  sign_in_.proxy = proxy;
+  sign_in_.oidc.issuer += "/another";
+  EXPECT_THAT(statuses(), ::testing::ElementsAre(401, 401, 200));
+  sign_in_.oidc = {};
+  EXPECT_THAT(statuses(), ::testing::ElementsAre(401, 401, 200));
+}
+
+TEST_F(PeopleTest, ASessionWithoutAProviderInItsIdWorksButMakesNoToken) {
+  metadata::ApiKey old = session_of("ana", metadata::KeyScope::kQuery).key;
+  const std::string token = "lxk_" + std::string(48, '1');
+  old.id = "ses_3f9a1c07be52";
+  old.hash = auth::token_hash(token);
+  ASSERT_TRUE(metadata_->propose(metadata::CreateKey{.key = old}));
+  EXPECT_EQ(status_of(bearer(token)), 200);
+  EXPECT_THAT(call(token, "POST", "/api/v1/auth/tokens", R"({"description":"d"})").body,
+              has("from before the upgrade"));
 }
 
 TEST_F(PeopleTest, SigningAPersonOutPausesTheirRulesEvenWithoutASession) {

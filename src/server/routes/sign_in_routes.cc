@@ -130,7 +130,8 @@ Response finish_sign_in(Api& api, const SignInSetup& setup, const Request& reque
       auth::rights_of(person->name, person->groups, setup.rules, person->omits_groups,
                       api.gate.authority().roles().get());
   const Result<auth::IssuedKey> session =
-      rights ? api.gate.authority().keys().open_session(*rights, setup.config.oidc.session_duration)
+      rights ? api.gate.authority().keys().open_session(*rights, setup.config.oidc.session_duration,
+                                                        setup.config.oidc.issuer)
              : rights.error();
   if (!session) return refuse_sign_in(api, request, person->name, sign_in_failure(session.error()));
   audit_session(api, "sign-in", request, session->key);
@@ -259,6 +260,8 @@ void audit_token(const Request& request, const char* change, const metadata::Api
 
 Result<Response> create_token(Api& api, const Request& request) {
   const metadata::ApiKey& owner = *TRY(token_owner(request));
+  if (auth::is_session(owner) && auth::provider_mark_of(owner).empty())
+    return Error{ErrorCode::kForbidden, "the session is from before the upgrade", "sign in again"};
   const auto wanted = auth::read_token_request(request.body_view(), owner, api.clock.wall_ns());
   if (!wanted) return request_failure(wanted.error());
   if (const auto rights = api.gate.present_rights(*wanted); !rights)

@@ -23,7 +23,6 @@ using metadata::ApiKeyPtr;
 
 constexpr std::size_t kTextBytesMax = 256;
 constexpr std::size_t kPatternsMax = 64;
-constexpr std::size_t kIdDigits = 12;
 
 Error invalid(std::string message, std::string suggestion = "") {
   return {ErrorCode::kInvalidArgument, std::move(message), std::move(suggestion)};
@@ -124,7 +123,7 @@ IssuedKey Keyring::issue(ApiKey key, std::string_view id_mark) const {
   constexpr std::int64_t kMillisecondNs = 1'000'000;
   std::string token = make_token();
   key.hash = token_hash(token);
-  key.id = std::string(id_mark) + base::random_id().substr(0, kIdDigits);
+  key.id = std::string(id_mark) + base::random_id().substr(0, kKeyIdDigits);
   key.prefix = token_prefix(token);
   key.created_ns = clock_.wall_ns() / kMillisecondNs * kMillisecondNs;
   return {std::move(key), std::move(token)};
@@ -232,12 +231,14 @@ Result<> Keyring::end_surplus_sessions(std::string_view newcomer) {
   return {};
 }
 
-Result<IssuedKey> Keyring::open_session(ApiKey rights, std::chrono::nanoseconds duration) {
+Result<IssuedKey> Keyring::open_session(ApiKey rights, std::chrono::nanoseconds duration,
+                                        std::string_view issuer) {
   rights.expires_ns = clock_.wall_ns() + duration.count();
   if (metadata_.state()->feature_level < base::FeatureLevel::kLevel11) rights.memberships.reset();
   TRY(check_wanted(rights, clock_.wall_ns()));
   TRY(end_surplus_sessions(rights.name));
   IssuedKey issued = issue(std::move(rights), kSessionMark);
+  issued.key.id += provider_mark(issuer);
   TRY(store({.key = issued.key}));
   return issued;
 }
@@ -277,6 +278,7 @@ Result<IssuedKey> Keyring::create_token(ApiKey token, const ApiKey& maker) {
                  "revoke one first; lynxdb keys tokens lists yours"};
   TRY(end_some_expired());
   IssuedKey issued = issue(std::move(token), kTokenMark);
+  issued.key.id += provider_mark_of(maker);
   TRY(store({.key = issued.key}));
   if (!is_session(maker) || std::ranges::count(sessions(), maker.id, &ApiKey::id) > 0)
     return issued;

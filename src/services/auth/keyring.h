@@ -64,8 +64,9 @@ class Keyring {
 
   // Oldest first: those that have not been ended, of which some may have expired.
   std::vector<metadata::ApiKeyPtr> sessions() const;
-  // `rights`: from rights_of(). Errors: those of create().
-  Result<IssuedKey> open_session(metadata::ApiKey rights, std::chrono::nanoseconds duration);
+  // `rights`: from rights_of(). `issuer`: of the provider. Errors: those of create().
+  Result<IssuedKey> open_session(metadata::ApiKey rights, std::chrono::nanoseconds duration,
+                                 std::string_view issuer);
   // Or a personal token. Errors: kNotFound, kUnavailable.
   Result<metadata::ApiKeyPtr> end_session(std::string_view id);
   // The same for one that is at hand, and may have ended already. Errors: kUnavailable.

@@ -29,7 +29,7 @@ class PersonalTokenTest : public KeyringTest {
   metadata::ApiKey sign_in(std::string_view groups, std::string_view name = "ana") {
     return keys_
         .open_session(rights_of(name, config::split_list(groups), rules_, false, &roles_).value(),
-                      1h)
+                      1h, "https://id.example")
         .value()
         .key;
   }

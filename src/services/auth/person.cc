@@ -1,5 +1,6 @@
 #include "services/auth/person.h"
 
+#include <absl/strings/escaping.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -141,6 +142,15 @@ bool includes_teams(const Access& owner, const Access& token) {
 }
 
 }  // namespace
+
+std::string provider_mark(std::string_view issuer) {
+  return absl::BytesToHexString(token_hash(issuer).substr(0, 4));
+}
+
+std::string provider_mark_of(const metadata::ApiKey& key) {
+  constexpr std::size_t kAt = kSessionMark.size() + kKeyIdDigits;
+  return key.id.size() > kAt && !key.id.starts_with(kProxyMark) ? key.id.substr(kAt) : "";
+}
 
 bool has_left_group(const metadata::ApiKey& key, std::span<const std::string> groups) {
   return key.memberships && std::ranges::any_of(*key.memberships, [&](const std::string& pattern) {

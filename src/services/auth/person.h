@@ -30,6 +30,11 @@ inline bool is_personal_token(const metadata::ApiKey& key) {
 inline bool is_person(const metadata::ApiKey& key) {
   return is_session(key) || is_personal_token(key) || key.id.starts_with(kProxyMark);
 }
+// The id of a session, and of the tokens that it makes, ends with the mark of its provider. There
+// is none behind a proxy, or in a session of 0.11.0.
+inline constexpr std::size_t kKeyIdDigits = 12;
+std::string provider_mark(std::string_view issuer);
+std::string provider_mark_of(const metadata::ApiKey& key);
 // What messages call it.
 inline std::string_view kind_of(const metadata::ApiKey& key) {
   return is_person(key) ? "account" : "key";

@@ -70,11 +70,13 @@ class SessionTest : public KeyringTest {
   }
   std::string open(const std::string& name) {
     clock_.advance(1s);
-    return keys_.open_session({.name = name}, 1h).value().token;
+    return keys_.open_session({.name = name}, 1h, "https://id.example").value().token;
   }
 };
 
-TEST_F(SessionTest, IsNeverTheFirstKey) { EXPECT_FALSE(keys_.open_session({.name = "ana"}, 1h)); }
+TEST_F(SessionTest, IsNeverTheFirstKey) {
+  EXPECT_FALSE(keys_.open_session({.name = "ana"}, 1h, "https://id.example"));
+}
 
 TEST_F(SessionTest, TheOldestOfAPersonEndsAtTheirLimit) {
   fill(1, "key_");
