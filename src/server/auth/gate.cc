@@ -359,14 +359,17 @@ std::function<bool()> Gate::watch(const Request& request) {
 }
 
 void Gate::audit(const Request& request, const Response& response) {
-  if (!request.caller->is_audited()) return;
-  auth::AuditRecord details{.fields = {}, .status = response.status};
-  add_question(request, details);
-  const bool is_complete = response.stream == nullptr && response.status != 202;
-  if (is_complete) request.caller->count_bytes(response.body.size());
-  request.caller->audit(std::move(details),
-                        request.method != Method::kGet && request.method != Method::kHead,
-                        is_complete);
+  if (request.caller->is_audited()) {
+    auth::AuditRecord details{.fields = {}, .status = response.status};
+    add_question(request, details);
+    const bool is_complete = response.stream == nullptr && response.status != 202;
+    if (is_complete) request.caller->count_bytes(response.body.size());
+    request.caller->audit(std::move(details),
+                          request.method != Method::kGet && request.method != Method::kHead,
+                          is_complete);
+  }
+  // Refusals are answered on the connection's thread, which must not wait.
+  if (response.status < 400) request.caller->await_changes();
 }
 
 void Gate::audit_result(const Request& request, const std::string& query_id) {

@@ -36,7 +36,7 @@ class Gate {
   std::optional<Response> admit(Request& head, const Route& route);
   // For a request that was let in and lasts: whether mode, key and roles are still as they were.
   std::function<bool()> watch(const Request& request);
-  // Once a request that has a caller is answered.
+  // Before the answer to a request that has a caller is sent. Blocks if that confirms a change.
   static void audit(const Request& request, const Response& response);
   // When its stream or job has ended. Does nothing without a caller.
   static void audit_result(const Request& request, const std::string& query_id = "");

@@ -3,6 +3,7 @@
 #include "data/event/json_writer.h"
 #include "platform/metrics/metrics_text.h"
 #include "query/engine/cache/result_cache.h"
+#include "server/routes/route_queue.h"
 
 namespace lynxdb::server {
 namespace {
@@ -38,12 +39,14 @@ Response clear_cache_response(const Api& api) {
 void add_cache_routes(Router& router, Api& api) {
   const auto add = [&](Method method, std::string pattern, auth::Permission needs,
                        Response (*answer)(const Api&)) {
-    router.add({.method = method,
-                .pattern = std::move(pattern),
-                .needs = needs,
-                .handler = [&api, answer](const ExchangePtr& each) { each->respond(answer(api)); },
-                .parameters = std::vector<std::string_view>(),
-                .is_harmless = true});
+    router.add(
+        {.method = method,
+         .pattern = std::move(pattern),
+         .needs = needs,
+         // Queued, because the answer to a change waits for its audit record.
+         .handler = api.inquiries.answering([&api, answer](Exchange&) { return answer(api); }),
+         .parameters = std::vector<std::string_view>(),
+         .is_harmless = true});
   };
   add(Method::kGet, "/api/v1/cache/stats", auth::Permission::kMonitor, cache_stats_response);
   add(Method::kDelete, "/api/v1/cache", auth::Permission::kCluster, clear_cache_response);

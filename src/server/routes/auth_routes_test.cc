@@ -111,5 +111,30 @@ TEST_F(AuthRoutes, ListWhoWouldHaveBeenRefused) {
   EXPECT_EQ(std::ranges::count(list, '\n'), 2);
 }
 
+TEST_F(AuthRoutes, AChangeIsConfirmedOnlyOnceItsAuditRecordIsStored) {
+  const auto is_stored = [&](const std::string& route) {
+    return std::ranges::contains(store_.values("route"), route);
+  };
+  const std::string key = make_key("brief");
+  EXPECT_TRUE(is_stored("POST /api/v1/auth/keys"));
+  ASSERT_EQ(call(key, "POST", "/api/v1/queries", R"({"name":"n","q":"a"})").status, 201);
+  EXPECT_TRUE(is_stored("POST /api/v1/queries"));
+  ASSERT_EQ(revoke(key).status, 204);
+  EXPECT_TRUE(is_stored("DELETE /api/v1/auth/keys/{id}"));
+}
+
+TEST_F(AuthRoutes, AKeyCanBeRevokedWhileTheStoreRefusesOrHangs) {
+  const std::string first = make_key("first");
+  const std::string second = make_key("second");
+  store_.fail_appends(Error{ErrorCode::kUnavailable, "no leader"});
+  EXPECT_EQ(revoke(first).status, 204);
+  store_.hold_appends();
+  EXPECT_EQ(revoke(second).status, 204);
+  store_.fail_appends(std::nullopt);
+  store_.release_appends();
+  restart();
+  EXPECT_EQ(std::ranges::count(store_.values("route"), "DELETE /api/v1/auth/keys/{id}"), 2);
+}
+
 }  // namespace
 }  // namespace lynxdb::server

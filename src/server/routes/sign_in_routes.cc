@@ -62,7 +62,8 @@ void audit_session(Api& api, const char* action, const Request& request,
   auth::AuditRecord record = record_about(session.name, action, request);
   record.fields.emplace_back("key_id", session.id);
   record.fields.emplace_back("target", auth::describe(session));
-  api.gate.authority().audit()->add(record);
+  api.gate.authority().audit()->add_change(record);
+  api.gate.authority().audit()->drain(auth::AuditLog::kChangePatience);
 }
 
 Response refuse_sign_in(Api& api, const Request& request, std::string_view person,

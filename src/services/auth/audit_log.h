@@ -36,14 +36,18 @@ struct AuditRecord {
   friend auto operator<=>(const AuditRecord&, const AuditRecord&) = default;
 };
 
-// Thread-safe; no request waits for it. Records that the store does not take in time go to the
-// server's log instead. Tokens are taken out of all texts.
+// Thread-safe; only the answers to changes wait for it. Records that the store does not take in
+// time go to the server's log instead. Tokens are taken out of all texts.
 class AuditLog {
  public:
   static constexpr std::size_t kWaitingBytesMax = std::size_t{8} << 20U;
   // Kinds of refusals that are counted at a time; further ones are counted together.
   static constexpr std::size_t kTalliesMax = 10'000;
   static constexpr std::chrono::seconds kTallyTime{10};
+
+  // How long a change waits for its record. It then succeeds all the same, so that a key can be
+  // revoked, or space freed, while the store takes no events.
+  static constexpr std::chrono::seconds kChangePatience{2};
 
   // The erasures since some moment, as a list that grows at its end. Only the requests that began
   // before an erasure keep its values in memory.

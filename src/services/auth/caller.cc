@@ -99,7 +99,12 @@ Result<> Caller::require(Permission permission) const {
 void Caller::audit_change(std::string_view action, AuditRecord details) const {
   AuditRecord all = record(action);
   std::ranges::move(details.fields, std::back_inserter(all.fields));
+  has_changes_ = true;
   audit_->add_change(all);
+}
+
+void Caller::await_changes() const {
+  if (has_changes_) audit_->drain(AuditLog::kChangePatience);
 }
 
 Result<> Caller::check_bound(std::string_view what, std::string_view name,
@@ -200,8 +205,10 @@ void Caller::audit(AuditRecord details, bool is_change, bool is_complete) const 
   AuditRecord all = read_record(to_string(request_.needs), is_complete);
   std::ranges::move(details.fields, std::back_inserter(all.fields));
   all.status = details.status;
-  if (is_change && request_.needs != Permission::kQuery) return audit_->add_change(all);
-  audit_->add(std::move(all), erasures_.get());
+  if (!is_change || request_.needs == Permission::kQuery)
+    return audit_->add(std::move(all), erasures_.get());
+  has_changes_ = true;
+  audit_->add_change(all);
 }
 
 void Caller::audit_result(AuditRecord details) const {

@@ -87,6 +87,8 @@ class Caller {
   bool is_audited() const;
   // Has the indexes read so far, and with `is_complete` the size of the result.
   void audit(AuditRecord details, bool is_change, bool is_complete = false) const;
+  // Blocks, if the request has recorded a change, until that is stored or kChangePatience is over.
+  void await_changes() const;
   // The second record of a stream or job, when it ends.
   void audit_result(AuditRecord details) const;
   // For those two. Bytes are counted before any compression.
@@ -112,6 +114,7 @@ class Caller {
   bool is_let_in_ = true;
   std::string target_;
   mutable std::atomic<bool> has_refusal_{false};  // One is recorded for each request.
+  mutable std::atomic<bool> has_changes_{false};
   mutable base::Mutex mutex_;
   mutable std::set<std::string, std::less<>> indexes_read_ GUARDED_BY(mutex_);
   mutable std::optional<std::uint64_t> rows_ GUARDED_BY(mutex_);
