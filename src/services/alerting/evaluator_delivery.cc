@@ -47,7 +47,8 @@ void Evaluator::offer_notices(const RuleSlotPtr& slot) {
   for (const alerts::Notice* notice : alerts::sendable(*slot->state)) {
     const Result<std::string> receiver = dispatcher.resolve(slot->audience, notice->receiver);
     if (receiver && slot->offered.contains(notice->id) &&
-        std::ranges::count(slot->state->outbox, notice->receiver, &alerts::Notice::receiver) > 1)
+        std::ranges::find_last(slot->state->outbox, notice->receiver, &alerts::Notice::receiver)
+                .data() != notice)
       dispatcher.hurry(*receiver, notice->id);
     if (!slot->sendable.contains(notice->id) || slot->offered.contains(notice->id)) continue;
     // The receiver may have been restricted since the rule was stored.
@@ -95,6 +96,8 @@ void Evaluator::deliver(const Job& job, const alerts::Notice& notice, notify::Me
         slot.samples[notice.alerts[at].keys] = message.alerts[at].samples;
     slot.has_new_firing_set = true;
   }
+  if (slot.state && slot.state->deferred.contains(notice.id))
+    message.deferred = slot.state->deferred.at(notice.id);
   const auto done = [this, owner = job.slot, id = notice.id](const notify::Outcome& outcome) {
     const base::MutexLock done_lock(mutex_);
     finish_delivery(*owner, id, outcome);
@@ -119,6 +122,8 @@ void Evaluator::finish_delivery(RuleSlot& slot, const std::string& id,
     state.delivery_errors.erase(notice->receiver);
   else if (std::ranges::count(slot.rule->notify, notice->receiver) > 0)
     state.delivery_errors[notice->receiver] = outcome.error;
+  if (!outcome.deferred.empty()) return alerts::defer(id, outcome.deferred, state);
+  state.deferred.erase(id);
   state.outbox.erase(notice);
 }
 

@@ -110,7 +110,7 @@ TEST_F(EvaluatorTest, AWindowRuleFiresAfterItsDelayAndResolves) {
   EXPECT_THAT(webhook_.requests()[1].body, HasSubstr("resolved"));
 }
 
-TEST_F(EvaluatorTest, AMailForADeferredRecipientStaysStoredUntilTheRuleHasANewerOne) {
+TEST_F(EvaluatorTest, TheSuccessorSendsMailOnlyToTheRecipientsThatWereDeferred) {
   notify::ScriptedMailServer mail;
   mail.answer("RCPT TO:<bo@", "450 greylisted");
   config_.alerts.receivers = {{.name = "ops",
@@ -120,6 +120,7 @@ TEST_F(EvaluatorTest, AMailForADeferredRecipientStaysStoredUntilTheRuleHasANewer
                                .to = {"ann@example.com", "bo@example.com"},
                                .requires_tls = false}};
   a_.receivers.reload(config_);
+  b_.receivers.reload(config_);
   const auto await_mails = [&](const std::string& address, std::size_t count) {
     return notify::eventually([&] {
       a_.evaluator.step();
@@ -135,11 +136,21 @@ TEST_F(EvaluatorTest, AMailForADeferredRecipientStaysStoredUntilTheRuleHasANewer
   EXPECT_EQ(committed().outbox.size(), 1U);
   clock_.advance(std::chrono::minutes(4));
   ASSERT_TRUE(await_mails("ann@example.com", 2));
+  const alerts::State stored = committed();
+  ASSERT_EQ(stored.outbox.size(), 2U);
+  EXPECT_THAT(stored.deferred,
+              ElementsAre(::testing::Pair(stored.outbox[0].id, ElementsAre("bo@example.com"))));
+
+  ASSERT_TRUE(metadata_->propose(metadata::FenceNode{a_.entry.id, a_.entry.epoch}));
+  a_.evaluator.stop();
   mail.answer("RCPT TO:<bo@", "");
-  await_empty_outbox(a_);
+  await_empty_outbox(b_);
+  EXPECT_TRUE(committed().deferred.empty());
   EXPECT_THAT(mail.inbox("bo@example.com"),
               ElementsAre(HasSubstr("FIRING"), HasSubstr("RESOLVED")));
-  EXPECT_EQ(mail.inbox("ann@example.com"), mail.inbox("bo@example.com"));
+  // The newest message was not reported yet, and so is repeated.
+  EXPECT_THAT(mail.inbox("ann@example.com"),
+              ElementsAre(HasSubstr("FIRING"), HasSubstr("RESOLVED"), HasSubstr("RESOLVED")));
 }
 
 TEST_F(EvaluatorTest, TheSuccessorDoesNotRepeatADeliveredMessage) {

@@ -42,7 +42,9 @@ Notice* merge_target(Notice::Kind kind, const std::string& receiver, State& stat
   Notice* target = nullptr;
   std::size_t waiting = 0;
   for (Notice& notice : state.outbox)
-    if (notice.receiver == receiver && ++waiting > 1 && notice.kind == kind) target = &notice;
+    if (notice.receiver == receiver && !state.deferred.contains(notice.id) && ++waiting > 1 &&
+        notice.kind == kind)
+      target = &notice;
   return waiting >= kNoticesUntilMerging ? target : nullptr;
 }
 
@@ -65,11 +67,24 @@ void enqueue(Notice::Kind kind, const std::vector<Alert>& alerts, std::int64_t n
   }
 }
 
+void defer(const std::string& id, std::vector<std::string> recipients, State& state) {
+  state.deferred[id] = std::move(recipients);
+  std::size_t alerts = 0;
+  for (auto notice = state.outbox.end(); notice != state.outbox.begin();) {
+    if (!state.deferred.contains((--notice)->id)) continue;
+    alerts += notice->alerts.size();
+    if (alerts <= kAlertsPerNoticeMax) continue;
+    state.deferred.erase(notice->id);
+    notice = state.outbox.erase(notice);
+  }
+}
+
 std::vector<const Notice*> sendable(const State& state) {
   std::vector<const Notice*> oldest;
   std::set<std::string_view> receivers;
   for (const Notice& notice : state.outbox)
-    if (receivers.insert(notice.receiver).second) oldest.push_back(&notice);
+    if (state.deferred.contains(notice.id) || receivers.insert(notice.receiver).second)
+      oldest.push_back(&notice);
   return oldest;
 }
 

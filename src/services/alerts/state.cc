@@ -54,10 +54,12 @@ std::string encode_state(const State& state) {
   std::string plain;
   base::FieldWriter writer{plain};
   writer(state);
-  const bool has_more = state.dropped_ticks > 0 || !state.earlier_reads.empty();
+  const bool has_lists = !state.earlier_reads.empty() || !state.deferred.empty();
+  const bool has_more = state.dropped_ticks > 0 || has_lists;
   if (!state.reads.empty() || has_more) writer(state.reads);
   if (has_more) writer(state.dropped_ticks, state.dropped_ns);
-  if (!state.earlier_reads.empty()) writer(state.earlier_reads);
+  if (has_lists) writer(state.earlier_reads);
+  if (!state.deferred.empty()) writer(state.deferred);
   std::string bytes(1 + ZSTD_compressBound(plain.size()), kStateVersion);
   const std::size_t size =
       ZSTD_compress(&bytes[1], bytes.size() - 1, plain.data(), plain.size(), 1);
@@ -82,6 +84,7 @@ Result<State> decode_state(std::string_view bytes) {
   if (in.remaining() > 0) reader(state.reads);
   if (in.remaining() > 0) reader(state.dropped_ticks, state.dropped_ns);
   if (in.remaining() > 0) reader(state.earlier_reads);
+  if (in.remaining() > 0) reader(state.deferred);
   const auto is_unknown = [](const Notice& notice) { return notice.kind > Notice::Kind::kBroken; };
   if (in.failed() || std::ranges::any_of(state.outbox, is_unknown)) return damaged;
   return state;

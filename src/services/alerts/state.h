@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -89,6 +90,8 @@ struct State {
   std::int64_t dropped_ns = 0;      // When it last gave one up.
   // Former values of `reads`, which messages in the outbox may come from.
   std::vector<std::string> earlier_reads{};
+  // By the id of a notice: the addresses that still wait for a mail which the others have.
+  std::map<std::string, std::vector<std::string>> deferred{};
 
   friend bool operator==(const State&, const State&) = default;
 };

@@ -27,9 +27,10 @@ struct Outcome {
   // Why it was refused or given up, or why a delivered mail missed some of its recipients. Never
   // holds a URL or a secret.
   std::string error{};
+  std::vector<std::string> deferred{};  // After hurry(): who is retried. Another outcome follows.
 };
 
-// Runs once, without locks, usually on the receiver's thread, whose next message waits for it. It
+// Runs without locks, usually on the receiver's thread, whose next message waits for it. It
 // may block (to commit the delivery) and may call send(), but not configure() or stop().
 using Done = std::function<void(const Outcome&)>;
 
@@ -88,7 +89,7 @@ class Dispatcher {
   Result<> send(const std::string& receiver, Message message, Done done) EXCLUDES(mutex_);
 
   // Says that a later message is waiting for this one's outcome. If this is a mail that has reached
-  // some recipients, it is reported as delivered now, and the others are retried in the background.
+  // some recipients, it is reported as delivered now, and again when the others are settled.
   void hurry(const std::string& receiver, const std::string& message_id) EXCLUDES(mutex_);
 
   // Alertmanager forgets alerts that are not repeated. `firing` holds all of a rule's alerts that

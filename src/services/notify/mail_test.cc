@@ -44,12 +44,14 @@ class MailTest : public testing::Test {
     dispatcher_->configure({.receivers = {receiver_}});
   }
 
-  void send(const std::string& id) {
-    const Message message{.id = id, .rule = id, .alerts = {{.annotations = {{"summary", "down"}}}}};
+  void send(const std::string& id, Message message = {}) {
+    message.id = message.rule = id;
+    message.alerts = {{.annotations = {{"summary", "down"}}}};
     const auto done = [this, id](const Outcome& outcome) {
       const base::MutexLock lock(mutex_);
       outcomes_.push_back(id + (outcome.is_delivered ? " delivered" : " failed") +
                           (outcome.error.empty() ? "" : ": " + outcome.error));
+      for (const std::string& address : outcome.deferred) outcomes_.back() += " for " + address;
     };
     ASSERT_TRUE(dispatcher_->send("mail", message, done).has_value());
   }
@@ -169,7 +171,7 @@ TEST_F(MailTest, MailForADeferredRecipientGivesWayBeforeTheQueueIsFull) {
   EXPECT_TRUE(eventually([&] { return server_.inbox("ann@example.com").size() == 3; }));
 }
 
-TEST_F(MailTest, DroppingAMailThatWasReportedEarlyIsLogged) {
+TEST_F(MailTest, DroppingAReportThatWasReportedEarlyIsLogged) {
   std::atomic<bool> is_logged{false};
   options_.log = [&](base::Severity, const auto& text) {
     if (std::string_view(text).find("A: stopped retrying") != std::string_view::npos)
@@ -177,7 +179,7 @@ TEST_F(MailTest, DroppingAMailThatWasReportedEarlyIsLogged) {
   };
   server_.answer("RCPT TO:<bo@", "450 greylisted");
   start();
-  send("A");
+  send("A", {.kind = Kind::kReport, .report = std::make_shared<const Report>()});
   EXPECT_TRUE(await_command("RCPT TO:<bo@", 2));
   dispatcher_->hurry("mail", "A");
   EXPECT_THAT(outcomes(1), ElementsAre(HasSubstr("A delivered: still retrying")));
@@ -197,8 +199,24 @@ TEST_F(MailTest, AMailThatWasReportedEarlyDoesNotFollowARedirect) {
   receiver_.to = {"new@example.com"};
   dispatcher_->configure({.receivers = {receiver_}});
   send("B");  // Would arrive after A.
-  EXPECT_EQ(outcomes(2).size(), 2U);
+  EXPECT_EQ(outcomes(3).size(), 3U);
   EXPECT_EQ(server_.inbox("new@example.com").size(), 1U);
+}
+
+TEST_F(MailTest, AMailThatWasReportedEarlyCanBeOfferedAgainForItsDeferredRecipients) {
+  server_.answer("RCPT TO:<bo@", "450 greylisted");
+  start();
+  send("A");
+  EXPECT_TRUE(await_command("RCPT TO:<bo@", 2));
+  dispatcher_->hurry("mail", "A");
+  EXPECT_THAT(outcomes(1), ElementsAre(testing::EndsWith(" for bo@example.com")));
+  start();
+  server_.answer("RCPT TO:<bo@", "");
+  send("A", {.deferred = {"bo@example.com", "removed@example.com"}});
+  EXPECT_EQ(outcomes(2).back(), "A delivered");
+  for (const char* address : {"ann@example.com", "bo@example.com"})
+    EXPECT_THAT(server_.inbox(address), ElementsAre("[FIRING] A: down"));
+  EXPECT_THAT(server_.commands("RCPT TO:<removed@"), IsEmpty());
 }
 
 TEST_F(MailTest, TriesOtherLoginMechanismsAndRemembersTheOneThatWorks) {

@@ -67,6 +67,7 @@ struct Message {
   // For an Alertmanager, which knows an alert only by its labels. They replace the alerts' own.
   Labels owner_labels{};
   std::shared_ptr<const Report> report{};  // Of kReport, whose `rule` is the search's name.
+  std::vector<std::string> deferred{};     // If any: an Outcome's. Only they still need the mail.
 };
 
 }  // namespace lynxdb::notify

@@ -118,6 +118,12 @@ Result<> ReceiverQueue::push(Message message, Done done) {
     return Error{ErrorCode::kOverloaded, "the queue of receiver " + status_.name + " is full"};
   if (target_->receiver.type == config::ReceiverType::kAlertmanager) firing_.observe(message);
   entries_.push_back(std::make_shared<Entry>(Entry{std::move(message), std::move(done), bytes}));
+  if (Entry& entry = *entries_.back(); !entry.message.deferred.empty()) {
+    entry.mail = {.has_reached_some = true, .is_reported = true};
+    for (const std::string& recipient : target_->recipients)
+      if (!std::ranges::contains(entry.message.deferred, recipient))
+        entry.mail.settled.insert(recipient);
+  }
   bytes_ += bytes;
   changed_.notify_all();
   return {};
@@ -141,9 +147,9 @@ void ReceiverQueue::set_firing(const Message& firing, bool is_addressed) {
 void ReceiverQueue::drop_all() {
   const base::MutexLock lock(mutex_);
   is_dropped_ = true;
-  // Their rules have forgotten these, so nobody will offer them again.
+  // Their schedules have gone on to the next run, so nobody will offer them again.
   for (const EntryPtr& entry : entries_)
-    if (entry->mail.is_reported && options_.log)
+    if (entry->mail.is_reported && entry->message.report && options_.log)
       options_.log(base::Severity::kWarning, "alert receiver " + status_.name + ", message " +
                                                  entry->message.id +
                                                  ": stopped retrying for deferred recipients");
@@ -412,11 +418,13 @@ void ReceiverQueue::report_early(const EntryPtr& entry) {
     const base::MutexLock lock(mutex_);
     if (is_dropped_) return;
     if (const std::string why = first_deferral(); !why.empty()) outcome.error += ": " + why;
+    for (const std::string& recipient : target_->recipients)
+      if (!entry->mail.settled.contains(recipient)) outcome.deferred.push_back(recipient);
     entry->mail.is_reported = true;
     partial_.erase(entry->message.id);
     hurried_.erase(entry->message.id);
   }
-  if (const Done done = std::exchange(entry->done, {})) done(outcome);
+  if (entry->done) entry->done(outcome);
 }
 
 // The entry stays queued while `done` runs, so that offering it again does not repeat it.
