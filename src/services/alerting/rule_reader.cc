@@ -70,6 +70,7 @@ Result<> read_new_matches(const alerts::Runner& runner, const alerts::Rule& rule
 Result<auth::Caller::Request> rule_request(const std::string& audience, const std::string& reads) {
   auth::Caller::Request request;
   request.needs = auth::Permission::kQuery;
+  request.title = "the rule";
   metadata::ApiKey key;
   if (auth::is_role_audience(audience)) {
     std::optional<std::vector<auth::Role>> grants = auth::decode_reads(reads);
@@ -90,13 +91,6 @@ Result<auth::Caller::Request> rule_request(const std::string& audience, const st
   key.name = "alert rule";
   request.key = std::make_shared<const metadata::ApiKey>(std::move(key));
   return request;
-}
-
-Result<query::SourcePtr> blame_reader(Result<query::SourcePtr> opened, std::string_view reader) {
-  if (!opened && opened.error().message.starts_with("the key '"))
-    if (const auto end = opened.error().message.rfind("' may not "); end != std::string::npos)
-      opened.error().message.replace(0, end + 1, reader);
-  return opened;
 }
 
 RuleReader::RuleReader(queries::QueryService& queries, std::shared_ptr<auth::AuditLog> audit,
@@ -151,7 +145,7 @@ Result<alerts::Runner> RuleReader::runner(const View& view, const std::string& a
       queries::restricted_view(view.events, *caller);
   alerts::Runner restricted = runner(*visible, timeout);
   restricted.open = [caller, visible](const auto& names, const auto& scan, auto& execution) {
-    return blame_reader(visible->open(names, scan, execution), "the rule");
+    return visible->open(names, scan, execution);
   };
   return restricted;
 }

@@ -42,8 +42,6 @@ struct TickResult {
 
 // A key that can only read: `reads` (auth/reads.h) if the audience has roles, or else its bindings.
 Result<auth::Caller::Request> rule_request(const std::string& audience, const std::string& reads);
-// That key does not exist for the user, so a refusal names `reader`, such as "the rule", instead.
-Result<query::SourcePtr> blame_reader(Result<query::SourcePtr> opened, std::string_view reader);
 
 // Thread-safe. Its queries take no slot of the query pool, so dashboards cannot starve them.
 class RuleReader {

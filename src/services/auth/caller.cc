@@ -37,6 +37,11 @@ std::string role_index_hint(const Rights& rights, Ability ability, std::string_v
   return hint;
 }
 
+std::string title_of(const Caller::Request& request) {
+  if (!request.title.empty()) return request.title;
+  return fmt::format("the {} '{}'", kind_of(*request.key), request.key->name);
+}
+
 }  // namespace
 
 AuditRecord Caller::record(std::string_view action) const {
@@ -110,17 +115,17 @@ void Caller::await_changes() const {
 Result<> Caller::check_bound(std::string_view what, std::string_view name,
                              std::span<const std::string> patterns, std::string_view remedy) const {
   if (covers(patterns, name)) return {};
-  return refuse({ErrorCode::kForbidden,
-                 fmt::format("the {} '{}' may not {} '{}'", kind_of(*key()), key()->name, what,
-                             name.substr(0, kShownBytesMax)),
-                 fmt::format("it is bound to {}; {}", fmt::join(patterns, ", "), remedy)},
-                !request_.only_observes);
+  return refuse(
+      {ErrorCode::kForbidden,
+       fmt::format("{} may not {} '{}'", title_of(request_), what, name.substr(0, kShownBytesMax)),
+       fmt::format("it is bound to {}; {}", fmt::join(patterns, ", "), remedy)},
+      !request_.only_observes);
 }
 
 Result<> Caller::refuse_by_roles(std::string_view what, std::string_view index) const {
   return refuse(
       {ErrorCode::kForbidden,
-       fmt::format("the {} '{}' may not {} the index '{}'", kind_of(*key()), key()->name, what,
+       fmt::format("{} may not {} the index '{}'", title_of(request_), what,
                    index.substr(0, kShownBytesMax)),
        role_index_hint(rights_, what == "read" ? Ability::kRead : Ability::kIngest, index)},
       !request_.only_observes);
@@ -147,6 +152,8 @@ Result<> Caller::check_read(std::string_view index) const {
       return refuse({ErrorCode::kForbidden, "the audit log cannot be read without a key",
                      "use a key with the scope admin, or a role with `can: [audit]`"},
                     true);
+    if (!request_.title.empty())
+      return refuse({ErrorCode::kForbidden, request_.title + " may not read the audit log"}, true);
     const Result<> allowed = rights_.check(Permission::kAudit);
     return allowed ? allowed : refuse(allowed.error(), true);
   }

@@ -35,6 +35,7 @@ class Caller {
     std::string rule_audience{};  // Of a rule that reads with roles. It belongs to no other.
     std::string id{};             // X-Request-ID
     std::string claimed_user{};   // Whom the client says it asks for. Recorded, never trusted.
+    std::string title{};          // What refusals call it if its key is a stand-in: "the rule".
   };
 
   Caller(Request request, std::shared_ptr<AuditLog> audit)

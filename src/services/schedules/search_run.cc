@@ -112,7 +112,8 @@ Result<tables::Author> callers_of(auth::Authority& authority, const SearchRun& r
   const std::string& audience = run.search.audience;
   tables::Author author{.client = "its schedule", .request_id = run.id()};
   auth::Caller::Request reading = TRY(alerting::rule_request(audience, run.rights.reads));
-  metadata::ApiKey named = *reading.key;  // For refusals.
+  reading.title = "the search";
+  metadata::ApiKey named = *reading.key;  // For the audit log.
   named.name = "schedule of " + run.search.name;
   reading.key = std::make_shared<const metadata::ApiKey>(std::move(named));
   author.reader = std::make_shared<const auth::Caller>(std::move(reading), authority.audit());
@@ -185,7 +186,7 @@ Result<RunResult> execute(const RunParts& parts, const SearchRun& run,
   const auto open = [&](const auto& names, auto&... scan) {
     for (const spl2::SourceName& name : names)
       if (author.caller != nullptr) author.caller->note_read(name.name);
-    return alerting::blame_reader(view->open(names, scan...), "the search");
+    return view->open(names, scan...);
   };
   const auto running = TRY(context.start(limited(context, query, 0, kReportRowsMax), bounds, open));
   queries::RowPage page = TRY(
