@@ -12,7 +12,6 @@
 #include "server/routes/list_response.h"
 #include "server/routes/route_queue.h"
 #include "server/routes/routes.h"
-#include "services/auth/access.h"
 #include "services/auth/caller.h"
 #include "services/metering/rate_history.h"
 
@@ -83,15 +82,6 @@ Result<Response> list_activities(Api& api, JobRoute route, const Request& reques
                        out.finish());
 }
 
-// Removes the rights that the job was run with, and says whether the caller still has them.
-bool take_job_rights(const auth::Caller* caller, std::string& job) {
-  if (!job.starts_with(R"({"reads":)")) return true;
-  const std::string head = job.substr(0, job.find(R"(,"type":)")) + '}';
-  job.erase(1, head.size() - 1);
-  return auth::Access(caller).sees_results(base::Json(head)["reads"].text()) &&
-         (head.ends_with("false}") || caller == nullptr || caller->may(auth::Permission::kAudit));
-}
-
 std::variant<std::string, ApiError> find_activity(Api& api, JobRoute route,
                                                   const Request& request) {
   const auto page = read_list_page(request);
@@ -120,9 +110,10 @@ std::variant<std::string, ApiError> find_activity(Api& api, JobRoute route,
                         "start it again; query.job_ttl says how long results are kept, "
                         "a delete in their index discards them, and so do over 1,000 newer jobs or "
                         "256 MB of newer results"};
-  if (!take_job_rights(request.caller.get(), found->items.front()))
-    return api_error({ErrorCode::kForbidden, "you have lost rights since this job started"});
-  return std::move(found->items.front());
+  Result<std::string> job = queries::job_for(request.caller.get(), found->items.front(),
+                                             api.queries.parse_options("").level);
+  if (!job) return api_error(job.error());
+  return *std::move(job);
 }
 
 Result<Response> answer_inquiry(Api& api, JobRoute route, const Request& request) {

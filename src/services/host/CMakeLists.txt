@@ -10,7 +10,7 @@ lynxdb_test(services_test
           ../alerting/evaluator_test.cc ../alerting/receiver_report_test.cc
           ../metering/capacity_test.cc ../metering/rate_history_test.cc ../metering/usage_service_test.cc
           ../queries/activities_test.cc ../queries/query_pool_test.cc ../queries/query_service_test.cc
-          ../queries/query_result_test.cc ../queries/scan_tally_test.cc
+          ../queries/activity_test.cc ../queries/query_result_test.cc ../queries/scan_tally_test.cc
           ../queries/restricted_view_test.cc ../queries/role_fields_test.cc ../queries/unsearched_indexes_test.cc
           ../rollout/pipeline_service_test.cc
           ../schedules/scheduler_test.cc

@@ -8,6 +8,7 @@
 
 #include "data/event/json_writer.h"
 #include "platform/base/hash.h"
+#include "platform/base/json.h"
 #include "platform/base/random_id.h"
 #include "platform/base/wildcard.h"
 #include "services/auth/access.h"
@@ -238,6 +239,26 @@ Result<std::string> Activity::json(std::int64_t ttl_ns, std::uint64_t offset,
     out.name(meta.empty() ? "partial_results" : "results").raw(TRY(result.json(offset, limit)));
   if (result.json && !meta.empty()) out.name("meta").raw(meta);
   return out.finish();
+}
+
+Result<std::string> job_for(const auth::Caller* caller, std::string_view job,
+                            base::FeatureLevel level) {
+  constexpr std::size_t kJobMembersMax = 100;  // With a limit, no tree is built of the rows.
+  const base::Json json = TRY(base::Json::parse(job, {.children_max = kJobMembersMax}));
+  const auth::Access access(caller);
+  const bool has_rows = json["results"].has_value() || json["partial_results"].has_value();
+  // A job that began without a key names no rights, and nor does one on a node of 0.11.0.
+  const bool may_see = json["reads"].is_string()
+                           ? access.sees_results(json["reads"].text())
+                           : !has_rows || access.sees_all || level < base::FeatureLevel::kLevel11;
+  if (!may_see || (json["reads_audit"].is_true() && caller != nullptr &&
+                   !caller->may(auth::Permission::kAudit)))
+    return Error{ErrorCode::kForbidden, "you have lost rights since this job started"};
+  event::JsonObject shown;
+  for (const base::Json& member : json.members())
+    if (member.name() != "reads" && member.name() != "reads_audit")
+      shown.name(member.name()).raw(member.source());
+  return shown.finish();
 }
 
 }  // namespace lynxdb::queries

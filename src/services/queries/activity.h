@@ -80,7 +80,7 @@ class Activity {
   std::optional<std::int64_t> ended_ns() const EXCLUDES(mutex_);
   std::size_t kept_bytes() const EXCLUDES(mutex_);
   // With these rows of its result, unless `limit` is 0. Errors: kOutOfBudget, they are too large.
-  // The rights that those rows need come before `type` (docs/formats/live.md).
+  // It has the rights that those rows need, which job_for() checks and removes.
   Result<std::string> json(std::int64_t ttl_ns, std::uint64_t offset = 0,
                            std::uint64_t limit = 0) const EXCLUDES(mutex_);
 
@@ -129,5 +129,10 @@ class Activity {
 };
 
 using ActivityPtr = std::shared_ptr<Activity>;
+
+// `job`, an Activity::json() of any node, without those rights. `caller` is null while keys are
+// off. Errors: kForbidden unless the caller still has the rights; kParse.
+Result<std::string> job_for(const auth::Caller* caller, std::string_view job,
+                            base::FeatureLevel level);
 
 }  // namespace lynxdb::queries
