@@ -9,6 +9,7 @@
 #include "data/event/label_fields.h"
 #include "data/event/parse/array_lines.h"
 #include "data/event/parse/container_lines.h"
+#include "data/event/parse/copied_names.h"
 #include "data/event/parse/layout_path.h"
 #include "data/event/parse/line_parser.h"
 #include "data/event/parse/raw_filter.h"
@@ -32,8 +33,6 @@ bool Projection::wants(std::string_view name) const {
 }
 
 namespace {
-
-constexpr std::string_view kEntryType = "EntryType";
 
 // `line.NAME` is found only where NAME is read, and all of its other spellings.
 ParserOptions with_contested_fields(ParserOptions options) {

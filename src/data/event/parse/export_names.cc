@@ -5,6 +5,7 @@
 #include <unordered_map>
 #include <utility>
 
+#include "data/event/parse/copied_names.h"
 #include "platform/base/text.h"
 
 namespace lynxdb::event {
@@ -147,7 +148,7 @@ bool is_exported_level_name(std::string_view name) {
 }
 
 bool is_exported_host_name(std::string_view name) {
-  return in_windows_system(name) == "Computer" || name == "_sourcehost";
+  return std::ranges::contains(kExportedHostNames, name);
 }
 
 }  // namespace lynxdb::event

@@ -2,9 +2,13 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <string>
 
+#include "data/event/event_batch.h"
+#include "data/event/parse/copied_names.h"
 #include "platform/base/ascii.h"
 #include "platform/base/text.h"
+#include "platform/base/wildcard.h"
 
 namespace lynxdb::event {
 namespace {
@@ -22,6 +26,8 @@ constexpr std::array<std::string_view, 6> kNodeNames = {
     "k8s.node.name",             // OpenTelemetry
     "k8s_node_name",             // The same in Loki's metadata
     "resource.attributes.k8s.node.name"};
+
+bool is_filler(char c) { return c == '_' || c == '-' || c == ' '; }
 
 }  // namespace
 
@@ -42,9 +48,37 @@ std::uint8_t host_rank_of(std::string_view name) {
   std::array<char, kHostNameBytesMax> letters{};
   std::size_t size = 0;
   for (const char c : name)
-    if (c != '_' && c != '-' && c != ' ') letters[size++] = base::to_lower(c);
+    if (!is_filler(c)) letters[size++] = base::to_lower(c);
   const std::string_view spelling(letters.data(), size);
   return std::ranges::contains(kOtherHostNames, spelling) ? kOtherHostRank : 0;
+}
+
+bool may_spell_host(std::string_view pattern, std::string_view prefix) {
+  const auto letters_of = [](std::string_view text) {
+    std::string letters = base::lower_case(text);
+    std::erase_if(letters, is_filler);
+    return letters;
+  };
+  return std::ranges::any_of(kOtherHostNames, [&](std::string_view name) {
+    return base::matches_wildcards(letters_of(pattern), letters_of(prefix).append(name));
+  });
+}
+
+std::vector<std::string_view> origins_of(std::string_view field) {
+  std::vector<std::string_view> names;
+  const auto add = [&names](const auto&... lists) { (names.append_range(lists), ...); };
+  if (field == kHost) {
+    names = {kResourceHostName, kOtelHost, kOtelNode};
+    add(kHostNames, kNodeNames, kExportedHostNames, kLokiHostLabels);
+  } else if (field == kSource) {
+    // The last four are fixed parts of Datadog's, Fluent's and Firehose's messages.
+    names = {kOtelService, kOtelPodContainer,           kOtelContainer, "ddsource",
+             "tag",        "kubernetes.container_name", "logGroup"};
+    add(kLokiSourceLabels);
+  } else if (field == "level") {
+    names = {"severity", "severity_text", "severity_number", kEntryType};
+  }
+  return names;
 }
 
 }  // namespace lynxdb::event

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "data/event/json_writer.h"
+#include "data/event/parse/copied_names.h"
 #include "ingest/protocols/datadog/levels.h"
 #include "ingest/protocols/datadog/tags.h"
 #include "ingest/protocols/json_values.h"
@@ -70,7 +71,7 @@ class LogReader {
     if (!log.attributes.empty()) fields_.append(fields_.empty() ? "" : ",").append(log.attributes);
     std::string displaced;
     const auto own = base::trim(std::string_view(fields_).substr(tag_fields_.size()), ",");
-    of_tags_.copy_overridden(own, "ddtags.", {records_.line_bytes_max()}, displaced);
+    of_tags_.copy_overridden(own, event::kOverriddenTags, {records_.line_bytes_max()}, displaced);
     // Named after their fields, so that what hides or removes those finds them.
     labels_.append_others("host", host, "ddtags.host", displaced);
     labels_.append_others("source", ddsource, "ddtags.ddsource", displaced);

@@ -1,8 +1,9 @@
 #include "ingest/protocols/loki/stream_writer.h"
 
-#include <initializer_list>
+#include <span>
 #include <utility>
 
+#include "data/event/parse/copied_names.h"
 #include "data/event/parse/terminal_text.h"
 #include "data/event/stream_marks.h"
 #include "data/event/value.h"
@@ -17,12 +18,15 @@ namespace {
 constexpr std::string_view kSourceWithoutService = "loki";
 
 // The value of the first of `names` that is a label.
-std::string_view first_of(std::span<const Label> labels,
-                          std::initializer_list<std::string_view> names) {
+std::string_view first_of(std::span<const Label> labels, std::span<const std::string_view> names) {
   for (const std::string_view name : names)
     for (const Label& label : labels)
       if (label.name == name && !label.value.empty()) return label.value;
   return {};
+}
+
+std::string_view first_of(std::span<const Label> labels, std::string_view name) {
+  return first_of(labels, std::span(&name, 1));
 }
 
 // The field that the parser makes of a name between its quotes.
@@ -45,22 +49,18 @@ void StreamWriter::begin_stream(std::span<const Label> labels) {
   labels_.clear();
   label_names_.clear();
   append_with_free_names(members, "label.", false, labels_);
-  host_ = first_of(labels, {"host", "hostname", "host_name", "nodename", "node_name"});
-  if (host_.empty())
-    host_ = first_of(labels, {"k8s_node_name", "kubernetes_host", "pod_node_name"});
-  tenant_label_ = tenant_.empty() ? "" : room().fitting(first_of(labels, {"tenant"}));
-  unnamed_label_ = room().fitting(first_of(labels, {""}));
-  source_ = first_of(labels, {"source"});
+  host_ = first_of(labels, event::kLokiHostLabels);
+  tenant_label_ = tenant_.empty() ? "" : room().fitting(first_of(labels, "tenant"));
+  unnamed_label_ = room().fitting(first_of(labels, ""));
+  source_ = first_of(labels, "source");
   std::string_view source_field = source_.empty() ? "" : event::kSource;
   // Docker's driver says in `source` what its files call `stream`.
   if (source_ == "stdout" || source_ == "stderr") {
-    source_field = first_of(labels, {"stream"}).empty() ? "stream" : "label.source";
+    source_field = first_of(labels, "stream").empty() ? "stream" : "label.source";
     input::append_text_member(source_field, source_, labels_);
     if (records_.has_container_sources()) source_.clear();
   }
-  if (source_.empty())
-    source_ = first_of(labels, {"service_name", "service", "app", "application", "container",
-                                "container_name", "job"});
+  if (source_.empty()) source_ = first_of(labels, event::kLokiSourceLabels);
   refusal_ =
       labels_.empty() && source_.empty() ? "its stream has no label; give it one, such as job" : "";
   if (source_.empty()) source_ = kSourceWithoutService;
@@ -76,7 +76,7 @@ void StreamWriter::mark_labels(std::span<const Label> labels, std::string_view s
     if (field != source_field) event::append_mark(event::Mark::kLabel, field, marks_);
   });
   if (!source_field.empty()) event::append_mark(event::Mark::kSourceLabel, source_field, marks_);
-  if (!host_.empty() && first_of(labels, {"host"}).empty())
+  if (!host_.empty() && first_of(labels, "host").empty())
     event::append_mark(event::Mark::kAdded, event::kHost, marks_);
   // Also beside a label of that name, which alone would not make the event a tenant's.
   if (!tenant_.empty()) event::append_mark(event::Mark::kAdded, "tenant", marks_);
@@ -103,7 +103,7 @@ std::string StreamWriter::clashing_metadata() {
   input::for_each_member(object, [&](std::string_view name, std::string_view value) {
     std::string free(name);
     while (label_names_.contains(free) || (free != name && names.contains(free)))
-      free += "_extracted";
+      free += event::kOverriddenMetadataSuffix;
     if (free != name) append_member(free, value, renamed);
   });
   return renamed;
@@ -123,7 +123,8 @@ void StreamWriter::add(std::optional<std::int64_t> time_ns, std::string_view lin
   fields_.clear();
   append_with_free_names(metadata, "metadata.", !host_.empty(), fields_);
   std::string renamed = fields_.empty() ? "" : clashing_metadata();
-  if (tenant_label_ != tenant_) input::append_text_member("label.tenant", tenant_label_, renamed);
+  if (tenant_label_ != tenant_)
+    input::append_text_member(event::kOverriddenTenantLabel, tenant_label_, renamed);
   input::append_text_member("label.unnamed", unnamed_label_, renamed);
   input::append_text_member("metadata.unnamed", room().fitting(unnamed), renamed);
   // Of two fields with one name the later one counts.

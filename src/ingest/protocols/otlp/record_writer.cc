@@ -3,6 +3,7 @@
 #include <array>
 #include <limits>
 
+#include "data/event/parse/copied_names.h"
 #include "data/input/json_members.h"
 #include "ingest/protocols/json_values.h"
 #include "platform/base/text.h"
@@ -47,10 +48,10 @@ void RecordWriter::set_resource(std::string_view members) {
   std::string container;
   input::for_each_member('{' + std::string(members) + '}', [&](std::string_view name,
                                                                std::string_view value) {
-    if (name == "service.name") service_ = json_text(value, arena);
-    if (name == "host.name") host_ = json_text(value, arena);
-    if (name == "k8s.node.name") node = json_text(value, arena);
-    if (name == "k8s.container.name" || (name == "container.name" && container.empty()))
+    if (name == event::kOtelService) service_ = json_text(value, arena);
+    if (name == event::kOtelHost) host_ = json_text(value, arena);
+    if (name == event::kOtelNode) node = json_text(value, arena);
+    if (name == event::kOtelPodContainer || (name == event::kOtelContainer && container.empty()))
       container = json_text(value, arena);
     if (name.starts_with("k8s.") && name.size() <= kOverrideNameBytesMax &&
         kubernetes_.size() + value.size() < kOverridesBytesMax &&
@@ -86,9 +87,10 @@ void RecordWriter::add(const LogRecord& record) {
 ingest::Record RecordWriter::convert(const LogRecord& record) {
   write_fields(record);
   displaced_.clear();
-  of_resource_.copy_overridden(scope_, "otel.resource.", room(), displaced_);
-  of_resource_.copy_overridden(record.attributes, "otel.resource.", room(), displaced_, "k8s.");
-  of_scope_.copy_overridden(record.attributes, "otel.scope.attributes.", room(), displaced_);
+  of_resource_.copy_overridden(scope_, event::kOverriddenResource, room(), displaced_);
+  of_resource_.copy_overridden(record.attributes, event::kOverriddenResource, room(), displaced_,
+                               "k8s.");
+  of_scope_.copy_overridden(record.attributes, event::kOverriddenScope, room(), displaced_);
   // Collectors parse a line into attributes, which must not move it to another pod or namespace.
   const bool may_displace =
       !kubernetes_.empty() && (record.attributes.find("k8s") != std::string_view::npos ||
