@@ -71,6 +71,9 @@ def check_tenants(db):
     push(db, [entry(START + 6 * NS, "secret without a tenant", app="shop")])
     assert define_role(db, "shop", can=["read"], where="app=shop") == 200
     reader = key_with(db, "shop")
+    push(db, [entry(START + 7 * NS, "tenant=a secret without a header", app="other")])
+    assert define_role(db, "a", can=["read"], where="tenant=a") == 200
+    of_a = key_with(db, "a")
     assert {"of a", "of b secret", "secret without a tenant"} <= set(texts(db, {}))
     for _ in before_and_after_flush(db):
         shown = everything(db, tenant("a"))
@@ -78,6 +81,10 @@ def check_tenants(db):
         assert get(db, "index/stats", tenant("a"), query=ANY)["entries"] == 1
         assert texts(db, tenant("a|b")) == ["of a", "of b secret"]
         assert texts(db, {**reader, **tenant("a|b")}) == ["of a"]
+        assert texts(db, of_a) == ["of a"]
+        assert db.post("/api/v1/query", {"q": "| stats count"}, of_a)["data"]["rows"] == [[1]]
+        events = db.post("/api/v1/query", {"q": "*"}, of_a)["data"]["events"]
+        assert [event["_raw"] for event in events] == ["of a"] and "#" not in str(events)
         assert texts(db, tenant("fake"), '{app="shop"}') == ["secret without a tenant"]
         for name in "*", 'a" OR tenant="b', "nobody":
             assert texts(db, tenant(name)) == [], name

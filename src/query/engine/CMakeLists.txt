@@ -20,7 +20,7 @@ set(leads_sources
   leads/ranking.cc leads/rare_events.cc leads/rate_change.cc leads/shifts.cc leads/timeline.cc
   leads/timeline_builder.cc leads/vocabulary.cc run/lead_rows.cc run/overview.cc run/timeline_reading.cc)
 lynxdb_module(query
-  SOURCES engine.cc explain.cc field_summary.cc filtered_scan.cc hidden_fields.cc parse_query.cc
+  SOURCES engine.cc explain.cc field_summary.cc hidden_fields.cc parse_query.cc
           restricted_scan.cc rounds.cc shard.cc
           cache/cacheable_shard.cc cache/result_cache.cc cache/summary_shard.cc
           commands/correlate.cc commands/describe.cc commands/explode.cc commands/pack.cc commands/registry.cc

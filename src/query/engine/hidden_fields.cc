@@ -3,12 +3,14 @@
 #include <algorithm>
 #include <climits>
 #include <cstring>
+#include <functional>
 #include <utility>
 
 #include "data/event/attached_fields.h"
 #include "data/event/json_writer.h"
 #include "data/event/label_fields.h"
 #include "data/event/line_fields.h"
+#include "data/event/parse/copied_names.h"
 #include "data/event/parse/export_names.h"
 #include "data/event/parse/field_edits.h"
 #include "data/event/parse/held_lines.h"
@@ -24,21 +26,6 @@ namespace {
 
 // Where a name goes on into a member or an element.
 constexpr std::string_view kPathSeparators = ".[{";
-
-// The fields from which parsers and protocols fill a built-in one, in their usual spellings.
-std::string_view origins_of(std::string_view field) {
-  if (field == event::kHost)
-    return "host.name hostname agent.hostname _HOSTNAME HOST Host Hostname HostName hostName "
-           "HOSTNAME host_name Computer computer ComputerName computerName computer_name nodename "
-           "MachineName machineName machine_name Event.System.Computer System.Computer _sourcehost "
-           "resource.attributes.host.name resource.attributes.k8s.node.name k8s.node.name "
-           "kubernetes.host kubernetes.pod_node_name kubernetes.node.name kubernetes_host "
-           "k8s_node_name pod_node_name node_name";
-  if (field == event::kSource)
-    return "service.name service_name service ddsource app application job tag container "
-           "container_name container.name k8s.container.name kubernetes.container_name";
-  return field == "level" ? "severity severity_text severity_number" : "";
-}
 
 // Such as the log position, by which rows of several nodes are merged.
 bool is_scan_column(std::string_view name) { return name.starts_with('\x01'); }
@@ -143,14 +130,20 @@ RowMask without_hidden(const event::Field& field, const HiddenFields& hidden, Ro
 // An event that is no hit may have an unrelated field of the shorter name, so values are compared.
 RowMask without_second_names(const event::EventBatch& batch, const event::Field& field,
                              const HiddenFields& hidden, RowMask rows) {
-  for (const std::string& name : hidden.first_names(field.name)) {
+  std::vector<std::string> names = hidden.first_names(field.name);
+  if (std::erase(names, HiddenFields::kAnyHostName) > 0)
+    for (const event::Field& other : batch.fields())
+      if (other.name != field.name && event::host_rank_of(event::name_in_hit(other.name)) != 0)
+        names.push_back(other.name);
+  const bool is_built_in = !names.empty() && !event::origins_of(field.name).empty();
+  for (const std::string& name : names) {
     const event::ColumnPtr* const column = batch.find(name);
     if (column == nullptr) continue;
     const RowMask shown = without_hidden({name, *column}, hidden, rows, 0);
     rows.filter([&](std::size_t row) {
       const event::ValueView first = (*column)->view(row), second = field.column->view(row);
       if (shown.test(row) || first.is_null() || second.is_null()) return true;
-      if (origins_of(field.name).empty() || second.type() != event::Type::kString)
+      if (!is_built_in || second.type() != event::Type::kString)
         return !event::have_same_text(first, second);
       // A built-in field may be made from a number or a list, or be put into lower case.
       return first.type() == event::Type::kString &&
@@ -306,10 +299,11 @@ HiddenFields::HiddenFields(std::span<const std::string> patterns) {
   }
   // Protocols keep an overridden value under a longer name.
   for (const std::string& pattern : std::vector(patterns_)) {
-    for (const char* prefix : {"otel.resource.", "otel.scope.attributes.", "ddtags."})
-      patterns_.push_back(prefix + pattern);
-    patterns_.push_back(pattern + "_extracted*");
-    if (field_glob(pattern).matches("tenant")) patterns_.emplace_back("label.tenant");
+    for (const std::string_view prefix : event::kOverriddenPrefixes)
+      patterns_.push_back(std::string(prefix) + pattern);
+    patterns_.push_back(pattern + std::string(event::kOverriddenMetadataSuffix) + '*');
+    if (field_glob(pattern).matches("tenant"))
+      patterns_.emplace_back(event::kOverriddenTenantLabel);
   }
   for (const std::string& pattern : patterns_) globs_.push_back(field_glob(pattern));
   for (const std::string_view prefix : event::kHitPrefixes) {
@@ -320,6 +314,12 @@ HiddenFields::HiddenFields(std::span<const std::string> patterns) {
     if (is_ordinary ? std::ranges::any_of(patterns_, is_below)
                     : effect_by_name(document) != Effect::kNone)
       hit_prefixes_.push_back(prefix);
+    hides_spelled_hosts_ |= !is_ordinary && effect_by_name(document) == Effect::kAll;
+  }
+  for (const std::string& pattern : patterns_) {
+    const auto may_spell = std::bind_front(event::may_spell_host, pattern);
+    hides_spelled_hosts_ |=
+        pattern.contains('*') && (may_spell("") || std::ranges::any_of(hit_prefixes_, may_spell));
   }
   for (const std::string_view field : {event::kHost, event::kSource, std::string_view("level")})
     if (!first_names(field).empty()) copies_.push_back(field);
@@ -336,13 +336,19 @@ std::vector<std::string> HiddenFields::first_names(std::string_view field) const
   const auto add_origin = [&](const std::string& name) {
     if (effect_by_name(name) > effect_by_name(field)) names.push_back(name);
   };
-  for (std::string_view rest = origins_of(field); !rest.empty();) {
-    const std::string name(base::take_until(rest, ' '));
-    add_origin(name);
-    for (const std::string_view prefix : hit_prefixes_) add_origin(std::string(prefix) + name);
+  for (const std::string_view name : event::origins_of(field)) {
+    add_origin(std::string(name));
+    for (const std::string_view prefix : hit_prefixes_)
+      add_origin(std::string(prefix).append(name));
   }
-  for (const std::string& name : patterns_)
-    if (field == event::kHost && event::host_rank_of(event::name_in_hit(name))) add_origin(name);
+  if (field == event::kHost && hides_spelled_hosts_ && effect_by_name(field) != Effect::kAll)
+    names.emplace_back(kAnyHostName);
+  for (const std::string& path : patterns_) {
+    if (field != event::kHost) break;
+    const std::size_t member = path.size() - event::name_in_hit(path).size();
+    const std::string name = path.substr(0, path.find_first_of(kPathSeparators, member));
+    if (event::host_rank_of(event::name_in_hit(name)) != 0) add_origin(name);
+  }
   for (const std::string_view prefix : hit_prefixes_)
     for (const std::string_view member : members)
       if (std::string name = std::string(prefix).append(member);

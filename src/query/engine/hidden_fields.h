@@ -37,7 +37,8 @@ class HiddenFields {
   Effect effect_on(std::string_view field) const;
   // A search hit's member `attributes.ssn` is also stored as `ssn`, and `hostname` as `host`.
   // Returns such names of `field` that may be hidden. hide_fields() needs their columns in the
-  // batch.
+  // batch. kAnyHostName stands for all the ways to spell a host field, and so for any column.
+  static constexpr std::string_view kAnyHostName = "*";
   std::vector<std::string> first_names(std::string_view field) const;
   bool has_first_names() const { return !hit_prefixes_.empty() || !copies_.empty(); }
 
@@ -48,7 +49,8 @@ class HiddenFields {
   std::vector<std::string> patterns_;
   std::vector<WildcardPattern> globs_;
   std::vector<std::string_view> hit_prefixes_;  // Those below which something is hidden.
-  std::vector<std::string_view> copies_;        // The built-in fields that have first_names().
+  bool hides_spelled_hosts_ = false;
+  std::vector<std::string_view> copies_;  // The built-in fields that have first_names().
 };
 
 // Some rows of a batch, and what is hidden in them.

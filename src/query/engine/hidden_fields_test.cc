@@ -83,6 +83,15 @@ TEST(HiddenColumns, IncludeABuiltInFieldWhereItIsACopy) {
   EXPECT_FALSE(shows("hostname", "host", R"({"hostname":["h"],"host":"h"})"));
   EXPECT_FALSE(shows("Comp*", "host", R"({"Computer":"h","host":"h"})"));
   EXPECT_FALSE(shows("MACHINE-name", "host", R"({"MACHINE-name":"h","host":"h"})"));
+  for (const char* pattern : {"MACH*", "*-name", "M*E-*"})
+    EXPECT_FALSE(shows(pattern, "host", R"({"MACHINE-name":"h","host":"h"})")) << pattern;
+  for (const char* pattern : {"attributes", "attr*", "attributes.COMP*", "*.COMPUTER"})
+    EXPECT_FALSE(shows(pattern, "host", R"({"attributes.COMPUTER":"h","host":"h"})")) << pattern;
+  EXPECT_TRUE(shows("mach*", "host", R"({"MACHINE-name":"h","host":"h"})"));
+  EXPECT_TRUE(shows("MACH*", "host", R"({"MACHINE-id":"h","host":"h"})"));
+  EXPECT_FALSE(HiddenFields(std::vector<std::string>{"card*"}).has_first_names());
+  EXPECT_FALSE(shows("log*", "_source", R"({"logGroup":"g","_source":"g"})"));
+  EXPECT_FALSE(shows("EntryType", "level", R"({"EntryType":1,"level":"error"})"));
   EXPECT_FALSE(shows("kubernetes", "host", R"({"kubernetes.host":"h","host":"h"})"));
   EXPECT_FALSE(shows("service.name", "_source", R"({"service.name":"s","_source":"s"})"));
   EXPECT_FALSE(shows("severity_text", "level", R"({"severity_text":"WARN","level":"warn"})"));

@@ -1,10 +1,10 @@
 #include "query/engine/restricted_scan.h"
 
-#include <absl/strings/str_replace.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <atomic>
 #include <memory>
 #include <optional>
 #include <set>
@@ -13,12 +13,14 @@
 
 #include "data/event/attached_fields.h"
 #include "data/event/label_fields.h"
+#include "platform/base/ascii.h"
 #include "platform/base/shortcuts.h"
 #include "query/engine/hidden_fields.h"
 #include "query/engine/parse_query.h"
 #include "query/engine/plan/field_usage.h"
 #include "query/engine/plan/rewrite.h"
 #include "query/engine/plan/scan_filters.h"
+#include "query/engine/run/command_compiler.h"
 #include "query/engine/run/misread_values.h"
 #include "query/engine/run/shard_text.h"
 #include "query/engine/transforms/search.h"
@@ -27,9 +29,12 @@
 #include "query/execution/execution.h"
 #include "query/execution/expression_memory.h"
 #include "query/expression/nodes/computed_fields.h"
+#include "query/expression/nodes/level.h"
 #include "query/groups/remote_groups.h"
+#include "query/spl2/expansion/rewriter.h"
 #include "query/spl2/printer.h"
 #include "query/spl2/printing/name_printer.h"
+#include "query/spl2/search/search_terms.h"
 
 namespace lynxdb::query {
 namespace {
@@ -84,28 +89,55 @@ void add_presence_tests(const spl2::SearchExpr& expr, bool wanted, std::set<std:
   if (!expr.args.empty() || expr.field.empty()) return;
   RowMask matches(1, true);
   make_matcher(expr, 0)->filter(event::EventBatch(1), matches);
-  if (matches.any() != wanted) return;
-  tests.insert(spl2::to_text(spl2::SearchExpr{.kind = spl2::SearchKind::kCompare,
-                                              .op = spl2::Op::kEq,
-                                              .field = expr.field,
-                                              .values = {{.pieces = {"", ""}, .text = "*"}}}));
+  if (matches.any() == wanted) tests.insert(spl2::list_name(expr.field) + "=*");
 }
 
-// `Team-A` and `team-a` are two of Loki's tenants, but a search ignores case.
-Result<spl2::SearchPtr> with_exact_tenants(spl2::SearchExpr exact) {
-  for (spl2::SearchPtr& arg : exact.args) arg = TRY(with_exact_tenants(*arg));
-  const bool is_equality = exact.kind == spl2::SearchKind::kIn || exact.op == spl2::Op::kEq;
-  if (exact.field == "tenant" && is_equality && !exact.negated) {
-    std::vector<std::string> choices;
-    for (spl2::SearchPattern& value : exact.values) {
-      for (std::string& piece : value.pieces)
-        absl::StrReplaceAll({{R"(\E)", R"(\E\\E\Q)"}}, &piece);
-      choices.push_back(fmt::format(R"(\Q{}\E)", fmt::join(value.pieces, R"(\E.*\Q)")));
-    }
-    const std::string regex = fmt::format(R"((?s)\A(?:{})\z)", fmt::join(choices, "|"));
-    exact = search_in(TRY(read_row_filter("tenant=~" + spl2::in_quotes(regex))));
+std::string regex_of_like(std::string_view like) {
+  std::string regex;
+  for (std::size_t at = 0; at < like.size(); ++at) {
+    const char c = like[at];
+    if (c == '\\' && like.find_first_of("%_\\", at + 1) == at + 1) ++at;
+    regex += c == '%' ? ".*" : c == '_' ? "." : spl2::regex_of_text(like.substr(at, 1));
   }
-  return spl2::SearchPtr(std::make_shared<spl2::SearchExpr>(std::move(exact)));
+  return regex;
+}
+
+bool may_have_case(const spl2::SearchPattern& value) {
+  const auto is_letter = [](char c) { return base::is_alpha(c) || (c & 0x80) != 0; };
+  return std::ranges::any_of(value.text, is_letter) && !event::parse_number(value.text);
+}
+
+// That the field has one of the term's values in their own case. Empty if case cannot matter.
+std::string test_of_case(const spl2::SearchExpr& term) {
+  const bool is_like = term.kind == spl2::SearchKind::kLike;
+  const bool lists_values = is_like || term.kind == spl2::SearchKind::kIn ||
+                            term.op == spl2::Op::kEq || term.op == spl2::Op::kNe;
+  if (!lists_values || term.field == kLevelField ||
+      std::ranges::none_of(term.values, may_have_case))
+    return {};
+  std::vector<std::string> choices;
+  choices.reserve(term.values.size());
+  for (const spl2::SearchPattern& value : term.values)
+    choices.push_back(is_like ? regex_of_like(value.text) : spl2::regex_of_pattern(value));
+  return spl2::list_name(term.field) + "=~" +
+         spl2::in_quotes(fmt::format(R"((?s)\A(?:{})\z)", fmt::join(choices, "|")));
+}
+
+// Has the result `wanted` in fewer rows: a value lets a row in only in its own case, though it
+// keeps one out in any case, and no line chooses its tenant. Nesting is bounded by the parser.
+Result<spl2::SearchPtr> narrowed_filter(spl2::SearchExpr expr, bool wanted) {
+  for (spl2::SearchPtr& arg : expr.args)
+    arg = TRY(narrowed_filter(*arg, wanted != (expr.kind == spl2::SearchKind::kNot)));
+  if (!expr.args.empty()) return spl2::SearchPtr(std::make_shared<spl2::SearchExpr>(expr));
+  std::string text = spl2::to_text(expr);
+  const bool lets_in = wanted != (expr.negated || expr.op == spl2::Op::kNe);
+  if (const std::string same = lets_in ? test_of_case(expr) : ""; !same.empty())
+    text += wanted ? " AND " + same
+                   : fmt::format(" OR ({}=* AND NOT {})", spl2::list_name(expr.field), same);
+  // Other nodes read the names of attached fields only for a search that names them.
+  if (wanted && expr.field == kTenant)
+    text += fmt::format(R"( AND NOT ("{}">"" AND "{}"=*))", event::kLabelNames, kTenantUnattached);
+  return std::get<spl2::SearchCommand>(TRY(read_row_filter(text)).node).expr;
 }
 
 Result<std::vector<ScanGrant>> failing_closed(std::span<const ScanGrant> given) {
@@ -113,9 +145,8 @@ Result<std::vector<ScanGrant>> failing_closed(std::span<const ScanGrant> given) 
   for (ScanGrant& grant : grants) {
     if (grant.search.empty()) continue;
     spl2::Command filter = TRY(read_row_filter(grant.search));
-    const spl2::SearchPtr exact = TRY(with_exact_tenants(search_in(filter)));
     // A line can choose its computed fields, and the role may be older than they are.
-    if (const std::string own = spl2::to_text(*with_own_fields(*exact));
+    if (const std::string own = spl2::to_text(*with_own_fields(search_in(filter)));
         own != spl2::to_text(search_in(filter))) {
       grant.search = fmt::format("({}) AND ({})", grant.search, own);
       filter = TRY(read_row_filter(grant.search));
@@ -125,6 +156,8 @@ Result<std::vector<ScanGrant>> failing_closed(std::span<const ScanGrant> given) 
     if (!tests.empty())
       grant.search = fmt::format("({}) AND (NOT _truncated=true OR ({}))", grant.search,
                                  fmt::join(tests, " AND "));
+    filter = TRY(read_row_filter(grant.search));
+    grant.search = spl2::to_text(*TRY(narrowed_filter(search_in(filter), true)));
   }
   return grants;
 }
@@ -144,6 +177,9 @@ bool request_whole_field(const std::string& field, ScanRequest& request) {
   std::erase_if(request.matched, [&](const MatchedField& each) { return each.field == field; });
   if (field == event::kRaw) request.instead_of_raw.clear();
   if (field == event::kTime) request.time_grids.clear();
+  // Not even a request for all fields brings this one.
+  if (field == event::kLabelNames && !std::ranges::contains(request.fields, field))
+    request.fields.push_back(field);
   return request.add_field(field);
 }
 
@@ -161,14 +197,23 @@ Result<> prepend_row_filter(const spl2::Command& filter, base::FeatureLevel leve
   return {};
 }
 
+Result<> put_filter_first(const spl2::Command& filter, std::int64_t now_ns, ScanRequest& request) {
+  const std::vector<ScanFilter> filters = scan_filters({{.command = filter}}, now_ns);
+  request.filters.insert(request.filters.begin(), filters.begin(), filters.end());
+  request.rows_wanted = 0;   // Rows that do not pass must not count.
+  request.extremes.clear();  // The statistics of segments include those rows.
+  TRY(prepend_row_filter(filter, request.level, request.filter_text));
+  if (!request.shard_text.empty())
+    TRY(prepend_row_filter(filter, request.level, request.shard_text));
+  return {};
+}
+
 // Plans the filter as if the query began with it, and gives the fields that only it reads.
 Result<std::vector<std::string>> push_row_filter(const spl2::Command& filter, std::int64_t now_ns,
                                                  ScanRequest& request) {
   std::vector<std::string> added;
   for (const std::string& field : stored_fields(fields_of(search_in(filter))))
     if (request_whole_field(field, request)) added.push_back(field);
-  const std::vector<ScanFilter> filters = scan_filters({{.command = filter}}, now_ns);
-  request.filters.insert(request.filters.begin(), filters.begin(), filters.end());
   // The rows of a fragment that is run again here go straight to an aggregation, which must not
   // take the mark for a field.
   const bool may_mark = !request.all_fields || request.shard_text.empty();
@@ -176,11 +221,7 @@ Result<std::vector<std::string>> push_row_filter(const spl2::Command& filter, st
     ++request.whole_filters;
     request.only_filtered_by.insert(request.only_filtered_by.end(), added.begin(), added.end());
   }
-  request.rows_wanted = 0;   // Rows that do not pass must not count.
-  request.extremes.clear();  // The statistics of segments include those rows.
-  TRY(prepend_row_filter(filter, request.level, request.filter_text));
-  if (!request.shard_text.empty())
-    TRY(prepend_row_filter(filter, request.level, request.shard_text));
+  TRY(put_filter_first(filter, now_ns, request));
   return added;
 }
 
@@ -331,8 +372,10 @@ void request_first_names(std::span<const CompiledGrant> grants, ScanRequest& req
       if ((event::is_label_request(field) || event::is_spelling_request(field)) &&
           grant.hidden.effect_on(field) != HiddenFields::Effect::kNone)
         request.all_fields = true;
-      for (const std::string& name : grant.hidden.first_names(field))
+      for (const std::string& name : grant.hidden.first_names(field)) {
+        request.all_fields = request.all_fields || name == HiddenFields::kAnyHostName;
         request_whole_field(name, request);
+      }
     }
   }
 }
@@ -343,6 +386,7 @@ struct Restriction {
   SearchMatcherPtr filter{};                 // Null: all rows.
   std::vector<std::string> filter_fields{};  // Requested only for the filter.
   bool keeps_mark = false;                   // The query understands kFilteredField.
+  bool reads_labels = false;                 // The query asks for them itself.
   std::vector<CompiledGrant> grants{};       // Empty if none hides anything.
   bool reads_hidden = false;
   bool rebuilds_raw = false;
@@ -366,6 +410,7 @@ class RestrictedSource final : public Source {
       *batch = with_values_hidden(std::move(*batch));
     else
       remove_unread(*batch);
+    if (!restriction_.reads_labels) batch->remove(event::kLabelNames);
     if (scope) TRY(scope->check("search"));
     return batch;
   }
@@ -409,7 +454,59 @@ class RestrictedSource final : public Source {
   const Restriction restriction_;
 };
 
+// Passes on nothing else that the source knows of its events, such as the names of their fields.
+class FilteredSource final : public Source {
+ public:
+  FilteredSource(SourcePtr source, TransformPtr filter, std::vector<std::string> assumed)
+      : source_(std::move(source)), filter_(std::move(filter)), assumed_(std::move(assumed)) {}
+
+  Result<std::optional<event::EventBatch>> next() override {
+    std::optional<event::EventBatch> batch = TRY(source_->next());
+    if (!batch) return batch;
+    const std::uint64_t sequence = batch->sequence();
+    const std::uint64_t next_sequence = batch->next_sequence();
+    batch = TRY(filter_->apply(std::move(*batch)));
+    batch->set_sequence(sequence, next_sequence);
+    events_ += batch->rows();
+    return batch;
+  }
+  void stop() override { source_->stop(); }
+  Progress progress() const override {
+    return {.events = events_, .has_ended = source_->progress().has_ended};
+  }
+  std::vector<std::string> known_fields() const override { return assumed_; }
+  RemoteGroups* remote_groups() override { return source_->remote_groups(); }
+
+ private:
+  const SourcePtr source_;
+  const TransformPtr filter_;
+  const std::vector<std::string> assumed_;
+  std::atomic<std::uint64_t> events_{0};
+};
+
 }  // namespace
+
+Result<SourcePtr> open_filtered(const std::string& filter, const std::string& field,
+                                ScanRequest request,
+                                const std::function<Result<SourcePtr>(const ScanRequest&)>& open) {
+  const spl2::Query parsed = TRY(read_shard_text(filter, request.level));
+  const spl2::Command& command = parsed.main->commands.front();
+  request_whole_field(field, request);
+  // Its events alone tell which fields there are, and the filter here sees them once more.
+  std::erase_if(request.only_filtered_by, [](const auto& name) {
+    return name != event::kRaw && name != event::kAttachedValues;
+  });
+  std::erase(request.only_filtered_by, field);
+  TRY(put_filter_first(command, 0, request));
+  TransformPtr keep = TRY(compile_transform(command, CompileContext()));
+  SourcePtr source = TRY(open(request));
+  // The query does not see the rows behind summaries and cached groups, so it cannot miss a field.
+  std::vector<std::string> assumed;
+  if (const RemoteGroups* groups = source->remote_groups(); groups && groups->is_on_this_node())
+    assumed = request.fields;
+  return SourcePtr(
+      std::make_shared<FilteredSource>(std::move(source), std::move(keep), std::move(assumed)));
+}
 
 Result<std::string> print_row_filter(std::string_view text) {
   if (text.size() > kRowFilterBytesMax)
@@ -434,6 +531,7 @@ Result<SourcePtr> open_restricted(
   const std::vector<ScanGrant> closed = TRY(failing_closed(grants));
   grants = closed;
   Restriction restriction;
+  restriction.reads_labels = std::ranges::any_of(request.fields, event::is_label_request);
   // The store applies the query's filters, so the query may never see their fields. Whether they
   // exist only in hidden rows must not show, so they all count as known.
   for (const ScanFilter& filter : request.filters)
@@ -465,8 +563,7 @@ Result<SourcePtr> open_restricted(
       request.shard_text.clear();
     restriction.filter_fields = TRY(push_row_filter(filter, now_ns, request));
     // They may be labels, which are read without being named.
-    if (std::ranges::any_of(request.fields, event::is_label_request))
-      restriction.filter_fields.clear();
+    if (restriction.reads_labels) restriction.filter_fields.clear();
   }
   SourcePtr source = TRY(open(request));
   // Nor does the query see the rows behind summaries and cached groups.

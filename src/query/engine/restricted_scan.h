@@ -16,7 +16,8 @@
 namespace lynxdb::query {
 
 // Shows the rows that match `search`, without the fields in `hide` (hidden_fields.h). A row with
-// `_truncated` never matches by lacking a field, which may have been cut off.
+// `_truncated` never matches by lacking a field, which may have been cut off. A value lets a row in
+// only in its own case, and `tenant` only if it is attached, in a row that has attached fields.
 struct ScanGrant {
   std::string search{};  // Empty: all rows.
   std::vector<std::string> hide{};
@@ -31,5 +32,11 @@ Result<std::string> print_row_filter(std::string_view text);
 Result<SourcePtr> open_restricted(std::span<const ScanGrant> grants, ScanRequest request,
                                   std::int64_t now_ns,
                                   const std::function<Result<SourcePtr>(const ScanRequest&)>& open);
+
+// For a key that is bound to sources, whose hints still name missing fields. `filter`: one command
+// ("| where ...") that reads only the stored `field`. Errors: those of `open`; kInvalidArgument.
+Result<SourcePtr> open_filtered(const std::string& filter, const std::string& field,
+                                ScanRequest request,
+                                const std::function<Result<SourcePtr>(const ScanRequest&)>& open);
 
 }  // namespace lynxdb::query

@@ -7,8 +7,10 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "data/event/label_fields.h"
 #include "query/execution/testing/batch_builder.h"
 #include "query/execution/testing/batch_source.h"
 
@@ -80,26 +82,102 @@ TEST(RestrictedScan, DoesNotTrustTheAbsenceOfAFieldInATruncatedEvent) {
   EXPECT_EQ(shown("NOT ns=*"), "b");
 }
 
-TEST(RestrictedScan, TellsTenantsApartByCase) {
+// The values of `n` in the rows that a search shows.
+std::string shown_of(const event::EventBatch& stored, const std::string& search) {
+  const auto open = [&](const ScanRequest& request) -> Result<SourcePtr> {
+    event::EventBatch batch = stored;
+    if (!std::ranges::contains(request.fields, event::kLabelNames))
+      batch.remove(event::kLabelNames);
+    return SourcePtr(std::make_unique<testing::BatchSource>(std::vector{batch}));
+  };
+  const std::vector<ScanGrant> grants = {{.search = search}};
+  const event::EventBatch rows =
+      open_restricted(grants, {}, 0, open).value()->next().value().value();
+  EXPECT_EQ(rows.find(event::kLabelNames), nullptr);
+  std::string names;
+  for (std::size_t row = 0; row < rows.rows(); ++row)
+    names += (*rows.find("n"))->view(row).as_string();
+  return names;
+}
+
+TEST(RestrictedScan, LetsARowInOnlyByTheCaseOfItsValueButKeepsItOutInAny) {
+  const event::EventBatch rows = testing::batch_of_json(
+      {R"({"n":"a","f":"t.a","code":1000})", R"({"n":"b","f":"T.A","level":"ERROR"})",
+       R"({"n":"c","f":"t-a"})", R"({"n":"d"})", R"({"n":"e","f":["É_1","x"]})"});
+  const std::pair<const char*, const char*> cases[] = {{"f=t.a", "a"},
+                                                       {"f IN (T.A, t-a)", "bc"},
+                                                       {"f=t*", "ac"},
+                                                       {"f=t.a OR n=D", "a"},
+                                                       {"f=é_1", ""},
+                                                       {"f=É_1", "e"},
+                                                       {R"(f LIKE "t_a")", "ac"},
+                                                       {R"(f LIKE "%\_1")", "e"},
+                                                       {R"(f LIKE "T%")", "b"},
+                                                       {R"(f=~"(?i)^t\.a$")", "ab"},
+                                                       {"f!=t.a", "ce"},
+                                                       {"f NOT IN (t.a)", "ce"},
+                                                       {"NOT f=t.a", "cde"},
+                                                       {R"(f NOT LIKE "t%")", "e"},
+                                                       {"NOT f!=t.a", "ad"},
+                                                       {"NOT f NOT IN (T.A)", "bd"},
+                                                       {"NOT (NOT f=T.A)", "b"},
+                                                       {"NOT (f!=t.a OR n=D)", "a"},
+                                                       {"code=1e3", "a"},
+                                                       {"_level=ERROR", "b"}};
+  for (const auto& [search, shown] : cases) EXPECT_EQ(shown_of(rows, search), shown) << search;
+}
+
+// With a tenant that is attached, two that are parsed beside other attached fields, and one of a
+// document.
+event::EventBatch rows_of_tenants() {
+  event::EventBatch rows = testing::batch_of_json(
+      {R"({"n":"a","tenant":"x","card":1,"_truncated":true})", R"({"n":"b","tenant":"x","card":2})",
+       R"({"n":"c","tenant":"x"})", R"({"n":"d","tenant":"x"})", R"({"n":"e"})"});
+  event::ColumnBuilder names;
+  for (const char* list : {"app\xfftenant\xff", "app\xff", "my.tenant\xffTenant\xff"})
+    names.append_string(list);
+  names.append_null();
+  names.append_string("app\xff");
+  rows.set(event::kLabelNames, names.finish());
+  return rows;
+}
+
+TEST(RestrictedScan, TakesNoTenantFromAShippedLine) {
+  for (const char* search : {"tenant=x", "tenant!=y", "tenant=*", R"(tenant=~"x")"})
+    EXPECT_EQ(shown_of(rows_of_tenants(), search), "ad") << search;
+  EXPECT_EQ(shown_of(rows_of_tenants(), "tenant=x OR n=b"), "abd");
+  EXPECT_EQ(shown_of(rows_of_tenants(), "NOT tenant=x"), "e");
+  EXPECT_EQ(shown_of(rows_of_tenants(), "tenant{}=x"), "abcd");
+}
+
+TEST(RestrictedScan, ShowsNoFieldByATenantFromAShippedLine) {
   const auto open = [](const ScanRequest& /*request*/) -> Result<SourcePtr> {
-    return SourcePtr(std::make_unique<testing::BatchSource>(std::vector{
-        testing::batch_of_json({R"({"n":"a","tenant":"t.a"})", R"({"n":"b","tenant":"T.A"})",
-                                R"({"n":"c","tenant":"t-a"})", R"({"n":"d"})"})}));
+    return SourcePtr(std::make_unique<testing::BatchSource>(std::vector{rows_of_tenants()}));
   };
-  const auto shown = [&](const char* search) {
-    const std::vector<ScanGrant> grants = {{.search = search}};
-    const event::EventBatch rows =
-        open_restricted(grants, {}, 0, open).value()->next().value().value();
-    std::string names;
-    for (std::size_t row = 0; row < rows.rows(); ++row)
-      names += (*rows.find("n"))->view(row).as_string();
-    return names;
+  const std::vector<ScanGrant> grants = {{.search = "tenant=x"},
+                                         {.search = "n=b", .hide = {"card"}}};
+  const event::EventBatch rows =
+      open_restricted(grants, {}, 0, open).value()->next().value().value();
+  ASSERT_EQ(rows.rows(), 3U);
+  EXPECT_FALSE((*rows.find("card"))->is_null(0));
+  EXPECT_TRUE((*rows.find("card"))->is_null(1));
+}
+
+TEST(RestrictedScan, ReadsAllFieldsToHideAHostOfAnySpelling) {
+  const auto open = [](const ScanRequest& request) -> Result<SourcePtr> {
+    event::EventBatch batch =
+        testing::batch_of_json({R"({"MACHINE-name":"h1","host":"h1"})", R"({"host":"h2"})"});
+    if (!request.reads("MACHINE-name")) batch.remove("MACHINE-name");
+    return SourcePtr(std::make_unique<testing::BatchSource>(std::vector{batch}));
   };
-  EXPECT_EQ(shown("tenant=t.a"), "a");
-  EXPECT_EQ(shown("tenant IN (T.A, t-a)"), "bc");
-  EXPECT_EQ(shown("tenant=t*"), "ac");
-  EXPECT_EQ(shown("tenant=t.a OR n=D"), "ad");
-  EXPECT_EQ(shown("NOT tenant=t.a"), "cd");
+  const std::vector<ScanGrant> grants = {{.hide = {"MACH*"}}};
+  ScanRequest request;
+  request.all_fields = false;
+  request.fields = {"host"};
+  const event::EventBatch rows =
+      open_restricted(grants, request, 0, open).value()->next().value().value();
+  EXPECT_TRUE((*rows.find("host"))->is_null(0));
+  EXPECT_EQ((*rows.find("host"))->view(1).as_string(), "h2");
 }
 
 }  // namespace

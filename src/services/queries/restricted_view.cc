@@ -1,14 +1,14 @@
 #include "services/queries/restricted_view.h"
 
+#include <absl/strings/str_replace.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <cctype>
 #include <utility>
 
-#include "query/engine/filtered_scan.h"
 #include "query/engine/restricted_scan.h"
 #include "query/engine/transforms/field_names.h"
+#include "query/spl2/expansion/rewriter.h"
 #include "services/queries/materialized.h"
 #include "services/queries/query_text.h"
 
@@ -18,18 +18,9 @@ namespace {
 // A regular expression, because searches ignore case and `=` takes "07" for 7.
 std::string exact_names_regex(std::span<const std::string> patterns) {
   std::string choices;
-  for (const std::string& pattern : patterns) {
-    if (!choices.empty()) choices += '|';
-    for (const char c : pattern) {
-      const auto byte = static_cast<unsigned char>(c);
-      if (c == '*')
-        choices += ".*";
-      else if (byte >= 0x80 || std::isalnum(byte) != 0)
-        choices += c;
-      else
-        choices += fmt::format("\\x{:02x}", byte);
-    }
-  }
+  for (const std::string& pattern : patterns)
+    choices += (choices.empty() ? "" : "|") +
+               absl::StrReplaceAll(spl2::regex_of_text(pattern), {{"\\*", ".*"}});
   return spl2_string("(?s)\\A(?:" + choices + ")\\z");
 }
 

@@ -105,6 +105,8 @@ TEST_F(RoleViewTest, ChangedAndUnreadableRolesApplyToTheNextCaller) {
   EXPECT_EQ(ask({"pay"}, "FROM * | table n"), "{\"n\":2}\n");
 }
 
+constexpr const char* kPayFilter = R"re(search app=pay AND app=~"(?s)\\A(?:pay)\\z")re";
+
 TEST_F(RoleViewTest, TheStoreGetsARowFilterAsIfItWereTyped) {
   query::ScanRequest request;
   request.all_fields = false;
@@ -112,8 +114,8 @@ TEST_F(RoleViewTest, TheStoreGetsARowFilterAsIfItWereTyped) {
   request.extremes = {{"n", true}};
   request.shard_text = "| stats max(n)";
   const query::ScanRequest scan = pushed_down({"app=pay", {"card"}}, request);
-  EXPECT_THAT(scan.shard_text, ::testing::EndsWith("search app=pay | stats max(n)"));
-  ASSERT_EQ(scan.filters.size(), 1U);
+  EXPECT_THAT(scan.shard_text, ::testing::EndsWith(std::string(kPayFilter) + " | stats max(n)"));
+  ASSERT_EQ(scan.filters.size(), 2U);
   EXPECT_NE(scan.filters.front().condition, nullptr);
   EXPECT_THAT(scan.only_filtered_by, ::testing::ElementsAre("app"));
   EXPECT_TRUE(scan.extremes.empty());
@@ -136,8 +138,19 @@ TEST_F(RoleViewTest, NothingThatReadsAHiddenValueIsPushedDown) {
   request.passing_wanted = 5;
   const query::ScanRequest scan = pushed_down({"app=pay", {"card"}}, request);
   EXPECT_EQ(scan.shard_text, "");
-  EXPECT_THAT(scan.filter_text, ::testing::EndsWith("search app=pay | search n=1"));
+  EXPECT_THAT(scan.filter_text, ::testing::EndsWith(std::string(kPayFilter) + " | search n=1"));
   EXPECT_EQ(scan.passing_wanted, 0U);
+}
+
+TEST_F(RoleViewTest, ARefusalCallsAStandInByItsTitle) {
+  auth::Caller::Request request;
+  request.key = std::make_shared<const metadata::ApiKey>(metadata::ApiKey{
+      .name = "x' may not ", .scope = metadata::KeyScope::kNone, .roles = {"pay"}});
+  request.roles = roles_.current();
+  request.title = "the rule";
+  const auth::Caller caller(std::move(request), audit_);
+  EXPECT_EQ(caller.check_read("db").error().message, "the rule may not read the index 'db'");
+  EXPECT_EQ(caller.check_read("_audit").error().message, "the rule may not read the audit log");
 }
 
 }  // namespace

@@ -4,6 +4,8 @@
 #include <memory>
 #include <utility>
 
+#include "data/event/label_fields.h"
+#include "data/event/stream_marks.h"
 #include "query/execution/query_scopes.h"
 #include "query/expression/nodes/columns.h"
 #include "query/expression/nodes/field.h"
@@ -158,6 +160,18 @@ const std::vector<std::string>& computed_from(std::string_view name) {
   static const auto kOfMessage = names_before(event::kMessageFields, {std::string(event::kRaw)});
   if (name == event::kComputedError) return kOfError;
   return name == event::kComputedService ? kOfService : kOfMessage;
+}
+
+ColumnPtr compute_tenant_unattached(const EventBatch& batch) {
+  const event::NameLists names(batch.column(event::kLabelNames), batch.rows());
+  std::vector<std::uint32_t> of_lists(names.lists.size());
+  for (std::size_t i = 0; i < of_lists.size(); ++i)
+    event::for_each_entry(names.lists[i], [&](std::string_view entry) {
+      if (entry == kTenant) of_lists[i] = event::kNoRow;
+    });
+  std::vector<std::uint32_t> rows = names.list_of_row;
+  for (std::uint32_t& row : rows) row = of_lists[row];
+  return event::take(Column::bools(std::vector<std::uint8_t>{1}), rows);
 }
 
 // Nesting is bounded by the parser.

@@ -25,6 +25,12 @@ const std::vector<std::string>& computed_from(std::string_view name);
 // of any level.
 spl2::SearchPtr with_own_fields(const spl2::SearchExpr& search);
 
+// For the filters of roles: a pseudo-field that is true unless `tenant` is an attached field, and
+// else null. It is computed from event::kLabelNames.
+inline constexpr std::string_view kTenant = "tenant";
+inline constexpr std::string_view kTenantUnattached = "_attached#no_tenant";
+event::ColumnPtr compute_tenant_unattached(const event::EventBatch& batch);
+
 // While it lives, the three names are ordinary fields in this thread.
 class OwnFieldsOnly {
  public:

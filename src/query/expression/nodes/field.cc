@@ -162,6 +162,7 @@ ColumnPtr resolve_computed(const EventBatch& batch, std::string_view name) {
 
 ColumnPtr resolve_field(const EventBatch& batch, std::string_view name) {
   if (event::is_spelling_request(name)) return event::spelled_values(batch, name);
+  if (name == kTenantUnattached) return compute_tenant_unattached(batch);
   const ColumnPtr* exact = batch.find(name);
   if (exact != nullptr && !(*exact)->has_nulls()) return *exact;
   if (name == kLevelField) return resolve_level(batch, exact);
@@ -200,6 +201,7 @@ std::vector<std::string> stored_fields_of(std::string_view name) {
     return fields;
   }
   if (const auto target = event::alias_target(name)) fields.emplace_back(*target);
+  if (name == kTenantUnattached) fields.emplace_back(event::kLabelNames);
   if (name == kLevelField) fields.append_range(level_fields());
   if (is_computed_field(name)) fields.append_range(computed_from(name));
   for (const Split& split : splits_of(name)) {
