@@ -353,8 +353,11 @@ def salvages_after_an_election_among_torn_logs(binary):
         assert first.request("POST", "/api/v1/ingest", "\n".join(again),
                              {"Content-Type": "application/x-ndjson"})[0] == 200
         location = f"{first.directory}/backups"
-        said = scene.lynxdb(first, "backup", "create", location, code=1)
-        assert f"was saved, but lacks {len(lost)} salvaged events" in said, said
+        for _ in range(2):
+            said = scene.lynxdb(first, "backup", "create", location, "--keep", "1", code=1)
+            assert f"was saved, but lacks {len(lost)} salvaged events" in said, said
+            assert len(os.listdir(f"{location}/backups")) == 1
+        assert "last_backup" not in await_true("the status", lambda: scene.get(first, "/api/v1/status"))
         scene.lynxdb(first, "backup", "create", location, "--accept-loss")
         for _ in range(2):
             scene.lynxdb(first, "cluster", "salvage", "restore")

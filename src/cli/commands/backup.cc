@@ -94,11 +94,25 @@ class SourceDamage {
   std::atomic<std::uint64_t> confirmed_{0};
 };
 
+Result<> check_salvage(const metadata::State& state) {
+  std::uint64_t events = 0;
+  for (const node::SalvageRecord& record : TRY(node::salvage_records(state)))
+    if (record.decision != node::SalvageRecord::Decision::kDiscard &&
+        metadata::find_node(state, record.node) != nullptr)
+      events += record.file.offsets.size();
+  if (events == 0) return {};
+  return Error{ErrorCode::kConflict,
+               "the backup was saved, but lacks " + output::counted(events, "salvaged event"),
+               "run `lynxdb cluster salvage restore` and back up again, or add --accept-loss"};
+}
+
 Result<backup::BackupInfo> copy_snapshot(RetryingClient& api, const std::string& snapshot,
                                          backup::Repository& repository, backup::Progress& progress,
-                                         SourceDamage& damage, bool accept_loss) {
+                                         SourceDamage& damage, Result<>& salvage,
+                                         bool accept_loss) {
   const backup::Manifest manifest = TRY(backup::decode_manifest(TRY(api.call("PUT", snapshot))));
   TRY(damage.check_records(manifest.state, accept_loss));
+  if (!accept_loss) salvage = check_salvage(manifest.state);
   base::PeriodicThread renewal;
   renewal.start([&] {
     // If the pin expires, the next read reports it.
@@ -114,17 +128,6 @@ Result<backup::BackupInfo> copy_snapshot(RetryingClient& api, const std::string&
   auto added = repository.add(manifest, source, progress, [&](const backup::Object& object) {
     return damage.confirm(manifest.state, object.key) && accept_loss;
   });
-  // Salvaged events fail it only now, because no backup at all would put far more events at risk.
-  std::uint64_t lacking = 0;
-  for (const node::SalvageRecord& record : TRY(node::salvage_records(manifest.state)))
-    if (record.decision != node::SalvageRecord::Decision::kDiscard &&
-        metadata::find_node(manifest.state, record.node) != nullptr)
-      lacking += record.file.offsets.size();
-  if (added && lacking > 0 && !accept_loss)
-    return Error{ErrorCode::kConflict,
-                 fmt::format("backup {} was saved, but lacks {}", added->id,
-                             output::counted(lacking, "salvaged event")),
-                 "run `lynxdb cluster salvage restore` and back up again, or add --accept-loss"};
   if (!added && damage.confirmed() > 0 && !accept_loss)
     added.error().suggestion =
         "run `lynxdb verify` to repair it, or add --accept-loss to back up everything else";
@@ -174,16 +177,19 @@ Result<int> create_backup(const Session& session, const std::string& path) {
   backup::Progress progress;
   TransferDisplay display(session, "copied", progress);
   SourceDamage damage(api);
-  const auto created = copy_snapshot(api, snapshot, location.repository, progress, damage,
+  // Salvaged events fail it only at the end. No backup at all would put far more events at risk,
+  // and so would a location that fills up with older backups, which lack them too.
+  Result<> salvage;
+  const auto created = copy_snapshot(api, snapshot, location.repository, progress, damage, salvage,
                                      session.arguments.own<BackupFlags>().accept_loss);
   display.stop();
   if (!created) {
     (void)api.call("DELETE", snapshot, {}, std::chrono::seconds(0));
     return created.error();
   }
-  const auto noted =
-      api.call("DELETE", fmt::format("{}?backup_ns={}", snapshot, created->created_ns));
-  if (!noted)
+  const auto noted = api.call(
+      "DELETE", fmt::format("{}?backup_ns={}", snapshot, salvage ? created->created_ns : 0));
+  if (!noted && salvage)
     session.console.print("warning: the backup is complete, but the server did not record it: " +
                           noted.error().message);
   const int code = print_rows(session, {backup_row(*created, &progress)});
@@ -192,15 +198,16 @@ Result<int> create_backup(const Session& session, const std::string& path) {
     session.console.print("warning: the backup lacks " +
                           output::counted(damage.confirmed(), "damaged object") +
                           ", so all older backups are kept; run `lynxdb verify`");
-    return code;
+  } else if (keep > 0) {
+    const auto old = backup::backups_to_prune(TRY(location.repository.list()), *created, keep);
+    if (auto pruned = delete_backups(session, location.repository, old, false); !pruned) {
+      if (pruned.error().code != ErrorCode::kConflict)
+        return std::move(pruned).error().in("the backup is complete, but pruning failed");
+      session.console.print("warning: pruning is left to the next backup: " +
+                            pruned.error().message);
+    }
   }
-  if (keep == 0) return code;
-  const auto old = backup::backups_to_prune(TRY(location.repository.list()), *created, keep);
-  if (auto pruned = delete_backups(session, location.repository, old, false); !pruned) {
-    if (pruned.error().code != ErrorCode::kConflict)
-      return std::move(pruned).error().in("the backup is complete, but pruning failed");
-    session.console.print("warning: pruning is left to the next backup: " + pruned.error().message);
-  }
+  TRY(std::move(salvage));
   return code;
 }
 
