@@ -134,9 +134,10 @@ def test_a_follower_keeps_long_lines_until_the_server_takes_them(client, server)
 def test_a_follower_keeps_lines_with_too_many_fields_until_the_server_takes_them(client, server):
     widths = (2, 50, 3, 60, 4)
     lines = [json.dumps({"width": width, **{f"f{n}": n for n in range(width)}}) for width in widths]
+    lines.insert(2, json.dumps({"event": "no setting lets it in, so it is not kept", "sourcetype": "s" * 5000}))
     client.write({"a.log": "\n\n".join(lines).encode() + b"\n"}, "logs")
     code, said = follow_until(client, server, "the narrow lines", lambda: server.count("*") == 3)
-    assert code == 1 and "2 lines are too long for the server" in said and "0 rejected" in said, said
+    assert code == 1 and "2 lines are too long for the server" in said and "1 rejected" in said, said
     (client.home / "logs/a.log").unlink()
     server.restart({"ingest.max_fields_per_event": 100})
     code, said = follow_until(client, server, "all lines", lambda: server.count("*") == 5)

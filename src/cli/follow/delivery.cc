@@ -43,16 +43,15 @@ std::vector<std::string_view> lines_over(std::string_view text, std::size_t byte
   return lines;
 }
 
-// The lines of at most `bytes_max` that are over another limit, such as that on fields. The server
-// counts events, so they can be told only if each line is one.
-std::vector<std::string_view> lines_too_large(std::string_view text, std::size_t bytes_max,
-                                              const BatchSender::Outcome& outcome) {
+// Only the message tells them from lines that no setting lets in, as with a huge source type.
+// The server counts events, so they can be found only if each line is one.
+std::vector<std::string_view> lines_with_too_many_fields(std::string_view text,
+                                                         const BatchSender::Outcome& outcome) {
   std::vector<std::string_view> found;
   const std::vector<std::string_view> events = lines_over(text, 0);
   if (events.size() != outcome.accepted + outcome.refused) return found;
   for (const BatchSender::RefusedLine& line : outcome.lines)
-    if (line.code == "EVENT_TOO_LARGE" && line.number <= events.size() &&
-        (bytes_max == 0 || events[line.number - 1].size() <= bytes_max))
+    if (line.message.contains("ingest.max_fields_per_event") && line.number <= events.size())
       found.push_back(events[line.number - 1]);
   return found;
 }
@@ -107,7 +106,7 @@ std::optional<FollowDelivery::Failure> FollowDelivery::attempt_part(const follow
     if (!too_long.empty() && !is_first_rejected &&
         event::is_blank({measured.data(), too_long[0].data()}))
       too_long.erase(too_long.begin());
-    if (outcome->refused > 0) too_long.append_range(lines_too_large(measured, bytes_max, *outcome));
+    if (outcome->refused > 0) too_long.append_range(lines_with_too_many_fields(measured, *outcome));
     for (std::size_t i = 0; i < too_long.size(); ++i)
       if (auto failure = keep_long_line(batch, fmt::format("{}-{}", id, i), too_long[i]))
         return failure;
