@@ -67,6 +67,7 @@ constexpr std::pair<int, std::string_view> kExitStatuses[] = {
     {kExitTimeout, "the query timed out"},
     {kExitEmpty, "no results, with --fail-on-empty"},
     {kExitAccess, "the API key is missing, invalid or lacks permission"},
+    {kExitUndecided, "verify --find did not find the text, but could not decode every file"},
     {kExitOtherTimeout, "another operation timed out"},
     {kExitInterrupted, "interrupted"}};
 

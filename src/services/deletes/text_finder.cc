@@ -203,12 +203,15 @@ Result<> find_text_in_objects(io::ObjectStore& objects, std::string_view text,
 void DoubtfulFiles::add(const FileFinding& file) {
   // The last part of a key is a unique id, and the same under any prefix or directory.
   const auto id_of = [](const std::string& name) { return name.substr(name.rfind('/') + 1); };
-  if (file.undecoded.empty())
+  constexpr std::size_t kDecodedMax = 100'000;
+  if (file.undecoded.empty()) {
     blocks_.erase(id_of(file.name));
-  else if (file.cached_key.empty())
+    if (decoded_.size() < kDecodedMax) decoded_.insert(id_of(file.name));
+  } else if (file.cached_key.empty()) {
     report_(file);
-  else
+  } else if (!decoded_.contains(id_of(file.cached_key))) {
     blocks_.emplace(id_of(file.cached_key), file);
+  }
 }
 
 void DoubtfulFiles::finish() {

@@ -4,6 +4,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -31,8 +32,8 @@ Result<> find_text_in_objects(io::ObjectStore& objects, std::string_view text,
                               const OnFile& report);
 
 // Reports the files that may hold the text unseen: the undecoded ones, except for cache blocks
-// whose object is decoded whole later. It keeps only those blocks, whose number the cache's size
-// bounds.
+// whose object is decoded whole, later or among the first 100,000 files. It keeps only those ids
+// and the blocks, whose number the cache's size bounds.
 class DoubtfulFiles {
  public:
   explicit DoubtfulFiles(OnFile report) : report_(std::move(report)) {}
@@ -42,6 +43,7 @@ class DoubtfulFiles {
 
  private:
   OnFile report_;
+  std::set<std::string> decoded_;
   std::multimap<std::string, FileFinding> blocks_;  // By their object's id.
 };
 

@@ -89,6 +89,7 @@ TEST(TextFinder, APartOfAnObjectIsDoubtfulUnlessTheWholeWasDecoded) {
   };
   EXPECT_THAT(doubtful({"block"}), ::testing::ElementsAre("block"));
   EXPECT_THAT(doubtful({"block", object}), ::testing::IsEmpty());
+  EXPECT_THAT(doubtful({object, "block"}), ::testing::IsEmpty());
   node.disk.set_contents(object, segment.substr(0, segment.size() - 1));
   EXPECT_THAT(doubtful({"block", object}), ::testing::ElementsAre(object, "block"));
 }
