@@ -5,12 +5,12 @@
 #include <string_view>
 
 #include "platform/base/check.h"
+#include "platform/base/percent_encoding.h"
 #include "platform/s3/credential_json.h"
 #include "platform/s3/iso_time.h"
 #include "platform/s3/profile_file.h"
 #include "platform/s3/uri.h"
 #include "platform/s3/xml.h"
-#include "platform/base/percent_encoding.h"
 
 namespace lynxdb::s3 {
 namespace {
