@@ -59,6 +59,8 @@ void AuditLog::note_erasure(std::function<std::string(std::string_view)> redact)
   const auto end = std::make_shared<Erasures>();
   const base::MutexLock lock(erasures_mutex_);
   *std::exchange(erasures_end_, end) = {std::move(redact), end};
+  const base::MutexLock tallies_lock(mutex_);
+  write_tallies(true);  // Their reasons may quote the values.
 }
 
 void AuditLog::add_change(const AuditRecord& record) {
@@ -137,7 +139,6 @@ bool AuditLog::drain(std::chrono::nanoseconds patience) {
   std::uint64_t wanted = 0;
   {
     const base::MutexLock lock(mutex_);
-    write_tallies(true);
     wanted = finished_batches_ + (batch_.lines.empty() ? 0 : 1) + (waiting_.empty() ? 0 : 1);
   }
   for (int batch = 0; batch < 2; ++batch) {

@@ -76,8 +76,8 @@ class AuditLog {
 
   // Hands what waits to the store, unless a batch is on its way. One that failed goes again.
   void flush() EXCLUDES(mutex_);
-  // Waits until the store has everything that was added before, including counted refusals. False
-  // if that takes longer than `patience`.
+  // Waits until the store has everything that was added before, but for refusals that are still
+  // being counted; note_erasure() ends those counts. False if that takes longer than `patience`.
   bool drain(std::chrono::nanoseconds patience) EXCLUDES(mutex_);
   // The store has refused the last batch for good.
   bool is_refused() const { return is_refused_; }

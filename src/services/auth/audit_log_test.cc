@@ -71,6 +71,18 @@ TEST_F(AuditLogTest, CountsEqualRefusals) {
   EXPECT_THAT(sink_.values("count"), ElementsAre("1", "99"));
 }
 
+TEST_F(AuditLogTest, AnErasureEndsTheCountingOfRefusalsButAChangeDoesNot) {
+  for (int i = 0; i < 5; ++i) {
+    audit_.add_refusal({.fields = {{"client", "a"}}});
+    audit_.add_change({.fields = {{"action", "keys"}}});
+    ASSERT_TRUE(audit_.drain(std::chrono::minutes(1)));
+  }
+  EXPECT_EQ(sink_.events(), 6U);  // The changes and the first refusal.
+  audit_.note_erasure([](std::string_view text) { return std::string(text); });
+  ASSERT_TRUE(audit_.drain(std::chrono::minutes(1)));
+  EXPECT_EQ(sink_.values("count").back(), "4");
+}
+
 TEST_F(AuditLogTest, CountsTooManyKindsOfRefusalsTogether) {
   for (std::size_t i = 0; i < AuditLog::kTalliesMax + 7; ++i)
     audit_.add_refusal({.fields = {{"client", std::to_string(i)}}});
