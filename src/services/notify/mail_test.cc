@@ -219,6 +219,22 @@ TEST_F(MailTest, AMailThatWasReportedEarlyCanBeOfferedAgainForItsDeferredRecipie
   EXPECT_THAT(server_.commands("RCPT TO:<removed@"), IsEmpty());
 }
 
+TEST_F(MailTest, AMailThatWasReportedEarlyIsReportedAgainWhenFewerRecipientsWait) {
+  receiver_.to.emplace_back("cy@example.com");
+  for (const char* step : {"RCPT TO:<bo@", "RCPT TO:<cy@"}) server_.answer(step, "450 greylisted");
+  start();
+  send("A");
+  EXPECT_TRUE(await_command("RCPT TO:<bo@", 2));
+  dispatcher_->hurry("mail", "A");
+  EXPECT_THAT(outcomes(1), ElementsAre(HasSubstr(" for bo@example.com for cy@example.com")));
+  server_.answer("RCPT TO:<bo@", "");
+  EXPECT_THAT(outcomes(2).back(), testing::AllOf(testing::EndsWith(" for cy@example.com"),
+                                                 testing::Not(HasSubstr(" for bo@"))));
+  server_.answer("RCPT TO:<cy@", "");
+  EXPECT_EQ(outcomes(3).back(), "A delivered");
+  dispatcher_->stop();
+}
+
 TEST_F(MailTest, TriesOtherLoginMechanismsAndRemembersTheOneThatWorks) {
   receiver_.username = "lynxdb@example.com";
   receiver_.password = "password";

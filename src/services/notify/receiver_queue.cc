@@ -408,6 +408,8 @@ bool ReceiverQueue::settle_mail(const Work& work, const Verdict& verdict) {
     mail.not_before = steady_clock::now() + backoff(options_, ++entry.failures);
   }
   if (mail.has_reached_some && !mail.is_reported) partial_[entry.message.id] = work.entry;
+  // Or a restart would repeat it for those who have got it now.
+  if (mail.is_reported && is_accepted) hurried_[entry.message.id] = work.entry;
   return std::ranges::all_of(work.target->recipients,
                              [&](const std::string& one) { return mail.settled.contains(one); });
 }
