@@ -11,8 +11,6 @@
 namespace lynxdb::query {
 namespace {
 
-using event::Type;
-
 constexpr std::size_t kTopValues = 10;
 
 // Nobody asks for the most frequent times and whole texts.

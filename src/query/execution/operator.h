@@ -14,6 +14,7 @@
 
 #include "data/event/event_batch.h"
 #include "platform/base/result.h"
+#include "query/execution/event_names.h"
 
 namespace lynxdb::query {
 

@@ -19,9 +19,6 @@
 
 namespace lynxdb::query {
 
-using event::ColumnPtr;
-using event::EventBatch;
-using event::Value;
 using spl2::Expr;
 using spl2::ExprKind;
 using spl2::Op;

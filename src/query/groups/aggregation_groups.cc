@@ -11,9 +11,6 @@
 
 namespace lynxdb::query {
 
-using event::ColumnPtr;
-using event::EventBatch;
-
 namespace {
 
 // From here on merging the states of one aggregate takes longer than starting a thread.

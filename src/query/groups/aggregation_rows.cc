@@ -13,9 +13,6 @@
 
 namespace lynxdb::query {
 
-using event::EventBatch;
-using event::ValueView;
-
 namespace {
 
 // Blocks of a run: one of each run is in memory during the merge.

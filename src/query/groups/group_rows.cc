@@ -13,8 +13,6 @@
 
 namespace lynxdb::query {
 
-using event::ColumnPtr;
-
 namespace {
 
 // A value for each row that repeats its event, null for the others.

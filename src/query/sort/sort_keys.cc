@@ -15,10 +15,6 @@
 namespace lynxdb::query {
 namespace {
 
-using event::Kind;
-using event::Type;
-using event::ValueView;
-
 constexpr unsigned kRankShift = 61;
 constexpr unsigned kRankBits = 3;
 enum Rank : std::uint64_t { kNull, kBool, kNumber, kTimestamp, kText };

@@ -9,16 +9,13 @@
 #include "platform/base/hash.h"
 #include "query/engine/leads/vocabulary.h"
 #include "query/engine/stages/messages.h"
+#include "query/execution/event_names.h"
 #include "query/expression/nodes/field.h"
 #include "query/expression/nodes/level.h"
 #include "query/spl2/ast.h"
 
 namespace lynxdb::query::leads {
 namespace {
-
-using event::ColumnPtr;
-using event::Type;
-using event::ValueView;
 
 std::string_view string_at(const ColumnPtr& column, std::size_t row) {
   const ValueView value = column->view(row);

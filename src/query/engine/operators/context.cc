@@ -16,8 +16,6 @@
 namespace lynxdb::query {
 namespace {
 
-using event::EventBatch;
-
 // What an event is shows only with the older ones, so all are put aside and read again.
 class ContextOperator final : public Operator {
  public:

@@ -19,8 +19,6 @@
 namespace lynxdb::query {
 namespace {
 
-using event::EventBatch;
-
 // Each caller of `apply` fills a table of groups that no other one has at that time. Rows remember
 // their place in it, so no key is looked up twice.
 class Eventstats final : public Transform, public Source {

@@ -12,9 +12,6 @@
 namespace lynxdb::query {
 namespace {
 
-using event::ColumnPtr;
-using event::EventBatch;
-
 // 32^6 parts. What does not fit then is a few groups with huge states.
 constexpr unsigned kSpreadsMax = 5;
 // In a route, beside the part: an earlier row is of the same event.

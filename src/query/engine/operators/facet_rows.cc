@@ -13,8 +13,6 @@
 namespace lynxdb::query {
 namespace {
 
-using event::ValueView;
-
 // Keeps the best values of one field at a time.
 class FacetLister {
  public:

@@ -14,9 +14,6 @@
 namespace lynxdb::query {
 namespace {
 
-using event::EventBatch;
-using event::ValueView;
-
 struct PatternTally {
   std::int64_t count = 0;
   event::Value first_seen;

@@ -15,7 +15,6 @@
 namespace lynxdb::query {
 namespace {
 
-using event::ValueView;
 using ContrastGroup = std::vector<const Contrast*>;
 
 constexpr std::size_t kContrastsMax = 200;

@@ -12,9 +12,6 @@
 namespace lynxdb::query {
 namespace {
 
-using event::ColumnPtr;
-using event::EventBatch;
-
 constexpr const char* kStreamstatsCommand = "streamstats";
 // With a window each row may take as long as thousands of others.
 constexpr std::size_t kStreamRowsPerLook = 64;

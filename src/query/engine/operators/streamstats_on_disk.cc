@@ -12,9 +12,6 @@
 
 namespace lynxdb::query {
 
-using event::ColumnPtr;
-using event::EventBatch;
-
 namespace {
 
 const std::string kStreamstatsOnDiskCommand = "streamstats";

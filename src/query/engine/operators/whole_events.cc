@@ -16,8 +16,6 @@
 namespace lynxdb::query {
 namespace {
 
-using event::EventBatch;
-
 template <typename Visit>
 void for_each_reference(std::string_view cell, const Visit& visit) {
   event::for_each_packed(cell, [&](std::string_view name, event::ValueView value) {

@@ -4,8 +4,6 @@
 
 namespace lynxdb::query {
 
-using event::EventBatch;
-
 Result<> BatchStore::fill(Operator& rows) {
   while (std::optional<EventBatch> batch = TRY(rows.next())) {
     TRY(execution_.cancellation.check());

@@ -12,8 +12,6 @@
 namespace lynxdb::query {
 namespace {
 
-using event::EventBatch;
-
 // Searches that all events of the matches' origins pass, and that other nodes can run, too.
 std::vector<spl2::Command> origin_searches(const EventBatch& matches,
                                            const std::vector<std::string>& by) {

@@ -20,8 +20,6 @@
 namespace lynxdb::query::leads {
 namespace {
 
-using event::ValueView;
-
 constexpr std::size_t kOnsetsMax = 5;
 
 ValueView text_cell(std::string_view text) {

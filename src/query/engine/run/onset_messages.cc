@@ -24,9 +24,6 @@
 namespace lynxdb::query {
 namespace {
 
-using event::EventBatch;
-using event::ValueView;
-
 constexpr std::size_t kSuspectsPerPhase = 10;
 constexpr std::int64_t kOccurrencesMax = 5;  // Of one pattern before the onset.
 

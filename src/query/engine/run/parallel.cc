@@ -17,8 +17,6 @@
 namespace lynxdb::query {
 namespace {
 
-using event::EventBatch;
-
 // What expressions make of a batch is taken from the query's memory.
 Result<EventBatch> apply_within(const std::vector<TransformPtr>& transforms, EventBatch batch,
                                 Execution& execution) {

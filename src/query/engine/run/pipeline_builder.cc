@@ -34,8 +34,6 @@
 namespace lynxdb::query {
 namespace {
 
-using event::EventBatch;
-
 // A stored source narrowed to the query's time range.
 class TimeRangeSource final : public Source {
  public:

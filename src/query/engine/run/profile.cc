@@ -9,8 +9,6 @@
 namespace lynxdb::query {
 namespace {
 
-using event::EventBatch;
-
 class Stopwatch {
  public:
   explicit Stopwatch(StepCounters& counters) : counters_(counters) {}

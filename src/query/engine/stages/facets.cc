@@ -18,11 +18,6 @@
 namespace lynxdb::query {
 namespace {
 
-using event::Column;
-using event::ColumnPtr;
-using event::EventBatch;
-using event::Value;
-
 EventBatch facet_total(const Value& field, std::size_t rows, std::size_t selected) {
   EventBatch total(1);
   total.set("field", Column::constant(field, 1));

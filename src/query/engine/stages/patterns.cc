@@ -13,8 +13,6 @@
 namespace lynxdb::query {
 namespace {
 
-using event::EventBatch;
-
 // Names that no event has.
 const std::string kMessageField = "message" + std::string(250, '_');
 const std::string kTemplateField = "template" + kMessageField;

@@ -21,11 +21,6 @@
 namespace lynxdb::query {
 namespace {
 
-using event::Column;
-using event::ColumnPtr;
-using event::EventBatch;
-using event::Value;
-
 // The hash of each event's format and service.
 std::vector<std::int64_t> strata_of(const EventBatch& batch) {
   std::vector<std::int64_t> strata(batch.rows());

@@ -13,9 +13,6 @@
 namespace lynxdb::query {
 namespace {
 
-using event::Column;
-using event::ColumnPtr;
-
 class TimeKey final : public Expression {
  public:
   TimeKey(spl2::TimeSpan span, const event::TimeZone& zone) : span_(std::move(span)), zone_(zone) {}

@@ -10,15 +10,6 @@
 
 namespace lynxdb::query {
 
-using event::Column;
-using event::ColumnBuilder;
-using event::ColumnPtr;
-using event::EventBatch;
-using event::Kind;
-using event::Type;
-using event::Value;
-using event::ValueView;
-
 namespace {
 
 bool is_long_constant(const std::optional<Value>& constant) {

@@ -10,9 +10,6 @@
 
 namespace lynxdb::query {
 
-using event::ColumnPtr;
-using event::EventBatch;
-
 namespace {
 
 // The value beside the first condition that is true. A last operand without one is the default.

@@ -21,13 +21,6 @@
 
 namespace lynxdb::query {
 
-using event::Column;
-using event::ColumnBuilder;
-using event::ColumnPtr;
-using event::Kind;
-using event::Type;
-using event::ValueView;
-
 namespace {
 
 // Digits of `base` with sign and outer spaces; null for anything else and beyond 64 bits.

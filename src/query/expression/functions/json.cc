@@ -15,11 +15,6 @@
 
 namespace lynxdb::query {
 
-using event::ColumnBuilder;
-using event::Type;
-using event::Value;
-using event::ValueView;
-
 namespace {
 
 // A function of JSON text and a path; `Compute` appends one value.

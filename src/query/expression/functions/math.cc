@@ -17,11 +17,6 @@
 
 namespace lynxdb::query {
 
-using event::ColumnBuilder;
-using event::ColumnPtr;
-using event::Type;
-using event::ValueView;
-
 namespace {
 
 // 2^63: every whole float below it in magnitude is an int.

@@ -14,11 +14,6 @@
 
 namespace lynxdb::query {
 
-using event::ColumnBuilder;
-using event::Type;
-using event::Value;
-using event::ValueView;
-
 namespace {
 
 event::ColumnPtr element_counts(const event::ColumnPtr& values) {

@@ -16,9 +16,6 @@
 
 namespace lynxdb::query {
 
-using event::ColumnBuilder;
-using event::ValueView;
-
 namespace {
 
 constexpr std::size_t kComparedNetworksMax = 4;

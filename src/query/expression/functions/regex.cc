@@ -16,10 +16,6 @@
 
 namespace lynxdb::query {
 
-using event::ColumnBuilder;
-using event::Value;
-using event::ValueView;
-
 namespace {
 
 constexpr std::size_t kKeptBytesMax = 16U << 10U;

@@ -11,14 +11,6 @@
 
 namespace lynxdb::query {
 
-using event::Column;
-using event::ColumnBuilder;
-using event::ColumnPtr;
-using event::Kind;
-using event::Type;
-using event::Value;
-using event::ValueView;
-
 namespace {
 
 // Parts beyond what a value may hold are left out: the list becomes null then. An empty delimiter

@@ -20,14 +20,6 @@
 
 namespace lynxdb::query {
 
-using event::Column;
-using event::ColumnBuilder;
-using event::ColumnPtr;
-using event::Kind;
-using event::Type;
-using event::Value;
-using event::ValueView;
-
 namespace {
 
 using base::is_continuation;

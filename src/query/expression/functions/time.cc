@@ -14,13 +14,6 @@
 
 namespace lynxdb::query {
 
-using event::Column;
-using event::ColumnBuilder;
-using event::ColumnPtr;
-using event::Kind;
-using event::Value;
-using event::ValueView;
-
 namespace {
 
 // The third argument, which is taken away: UTC when there is none.

@@ -13,13 +13,7 @@
 
 namespace lynxdb::query {
 
-using event::Column;
-using event::ColumnPtr;
-using event::EventBatch;
-using event::Kind;
 using event::NullBitmap;
-using event::Type;
-using event::ValueView;
 using spl2::Op;
 
 namespace {

@@ -12,9 +12,6 @@
 
 namespace lynxdb::query {
 
-using event::Column;
-using event::ColumnPtr;
-using event::Kind;
 using event::NullBitmap;
 
 std::vector<std::uint8_t> to_ternary(const Column& column) {

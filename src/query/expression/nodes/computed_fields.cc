@@ -14,13 +14,6 @@
 
 namespace lynxdb::query {
 
-using event::Column;
-using event::ColumnPtr;
-using event::EventBatch;
-using event::Kind;
-using event::Type;
-using event::ValueView;
-
 namespace {
 
 bool is_error_level(ValueView level) {

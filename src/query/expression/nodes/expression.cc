@@ -9,14 +9,6 @@
 
 namespace lynxdb::query {
 
-using event::Column;
-using event::ColumnPtr;
-using event::EventBatch;
-using event::Kind;
-using event::Type;
-using event::Value;
-using event::ValueView;
-
 namespace {
 
 // The same value in every row.

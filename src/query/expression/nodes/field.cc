@@ -13,13 +13,6 @@
 
 namespace lynxdb::query {
 
-using event::Column;
-using event::ColumnPtr;
-using event::EventBatch;
-using event::Kind;
-using event::Type;
-using event::ValueView;
-
 namespace {
 
 // "a.b.c" as field `a.b` and path `c`, then field `a` and path `b.c`: longest field first.

@@ -15,12 +15,6 @@
 
 namespace lynxdb::query {
 
-using event::Column;
-using event::ColumnPtr;
-using event::EventBatch;
-using event::Type;
-using event::ValueView;
-
 namespace {
 
 // In the order of spl2::kLevelNames.

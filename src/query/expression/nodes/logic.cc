@@ -7,10 +7,6 @@
 
 namespace lynxdb::query {
 
-using event::Column;
-using event::ColumnPtr;
-using event::EventBatch;
-
 namespace {
 
 // In three-valued bytes AND is the smaller, OR the larger of its operands; `decided` is the value

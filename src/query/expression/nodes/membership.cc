@@ -17,12 +17,6 @@
 
 namespace lynxdb::query {
 
-using event::ColumnPtr;
-using event::EventBatch;
-using event::Kind;
-using event::Type;
-using event::Value;
-using event::ValueView;
 using spl2::Op;
 
 namespace {

@@ -11,13 +11,6 @@
 
 namespace lynxdb::query {
 
-using event::Column;
-using event::ColumnPtr;
-using event::EventBatch;
-using event::Kind;
-using event::Type;
-using event::ValueView;
-
 namespace {
 
 // What a constant pattern says. None: it varies, or is null or a list of several.

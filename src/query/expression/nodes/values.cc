@@ -9,13 +9,12 @@
 #include <vector>
 
 #include "data/event/time/time_expression.h"
+#include "query/execution/event_names.h"
 #include "query/execution/interrupted.h"
 #include "query/spl2/syntax/lexer.h"
 
 namespace lynxdb::query {
 
-using event::Type;
-using event::ValueView;
 using spl2::Op;
 
 namespace {

@@ -10,6 +10,7 @@
 
 #include "data/event/column.h"
 #include "platform/base/result.h"
+#include "query/execution/event_names.h"
 #include "query/execution/execution.h"
 #include "query/spl2/ast.h"
 

@@ -16,12 +16,6 @@
 namespace lynxdb::query {
 namespace {
 
-using event::Column;
-using event::Kind;
-using event::Type;
-using event::Value;
-using event::ValueView;
-
 // When an event happened, as far as it can be told. `order` and `row` are those of the pipeline,
 // complemented when it runs from new to old, so that a smaller one is always the earlier event.
 struct Moment {

@@ -10,10 +10,6 @@
 namespace lynxdb::query {
 namespace {
 
-using event::Column;
-using event::Kind;
-using event::Value;
-
 constexpr std::size_t kFewGroups = 256;
 
 class CountStates final : public AggregateStates {

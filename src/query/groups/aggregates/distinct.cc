@@ -19,10 +19,6 @@
 namespace lynxdb::query {
 namespace {
 
-using event::Column;
-using event::Kind;
-using event::Value;
-
 // Hashes on their way to their groups: many at a time, so that their slots come from memory
 // together.
 struct WaitingHashes {

@@ -11,10 +11,6 @@
 namespace lynxdb::query {
 namespace {
 
-using event::Type;
-using event::Value;
-using event::ValueView;
-
 struct Item {
   std::uint64_t sequence = 0;
   std::uint32_t row = 0;

@@ -14,12 +14,6 @@
 namespace lynxdb::query {
 namespace {
 
-using event::Column;
-using event::Kind;
-using event::Type;
-using event::Value;
-using event::ValueView;
-
 // Of values that sort as equal (5, 5.0, "5") one must win whatever the order of the rows: the
 // lowest type, then the lowest bytes.
 bool precedes_among_equals(ValueView a, ValueView b) {

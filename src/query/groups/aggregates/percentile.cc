@@ -18,8 +18,6 @@
 namespace lynxdb::query {
 namespace {
 
-using event::Value;
-
 struct Percentile {
   double percent;
   bool is_nearest_rank;

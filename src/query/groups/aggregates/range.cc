@@ -12,10 +12,6 @@
 namespace lynxdb::query {
 namespace {
 
-using event::Type;
-using event::Value;
-using event::ValueView;
-
 int compare(ValueView a, ValueView b) {
   const int order = sort_compare(a, b);
   if (order != 0 || a.type() == b.type()) return order;

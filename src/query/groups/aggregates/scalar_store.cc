@@ -1,9 +1,8 @@
 #include "query/groups/aggregates/scalar_store.h"
 
-namespace lynxdb::query {
+#include "query/execution/event_names.h"
 
-using event::Type;
-using event::ValueView;
+namespace lynxdb::query {
 
 void ScalarStore::set(std::size_t group, ValueView scalar) {
   Cell& cell = cells_[group];

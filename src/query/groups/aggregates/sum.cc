@@ -18,8 +18,6 @@
 namespace lynxdb::query {
 namespace {
 
-using event::Value;
-
 enum class SumKind { kSum, kAvg, kSumOfSquares };
 
 // One group: half a line of memory while its values are all ints, or all floats that 128 bits can

@@ -9,12 +9,6 @@
 
 namespace lynxdb::query {
 
-using event::Column;
-using event::Kind;
-using event::Type;
-using event::Value;
-using event::ValueView;
-
 // A value with its place in the order of values.
 struct ValueCountStates::Item {
   Sortable sortable;

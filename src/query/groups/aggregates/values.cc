@@ -12,8 +12,6 @@
 namespace lynxdb::query {
 namespace {
 
-using event::Value;
-
 class ValuesStates final : public ValueCountStates {
  public:
   explicit ValuesStates(bool sorts_as_text) : sorts_as_text_(sorts_as_text) {}

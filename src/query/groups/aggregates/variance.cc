@@ -12,7 +12,6 @@
 namespace lynxdb::query {
 namespace {
 
-using event::Value;
 using Pair = ExactSum::Pair;
 
 // Double-double arithmetic after T. J. Dekker, "A floating-point technique for extending the

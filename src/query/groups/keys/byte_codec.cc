@@ -5,10 +5,9 @@
 #include <cstring>
 #include <utility>
 
-namespace lynxdb::query {
+#include "query/execution/event_names.h"
 
-using event::Type;
-using event::ValueView;
+namespace lynxdb::query {
 
 namespace {
 

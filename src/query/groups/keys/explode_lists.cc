@@ -3,15 +3,13 @@
 #include <algorithm>
 #include <utility>
 
+#include "query/execution/event_names.h"
 #include "query/execution/expression_memory.h"
 #include "query/groups/keys/group_table_interner.h"
 #include "query/groups/keys/view_keys.h"
 
 namespace lynxdb::query {
 namespace {
-
-using event::ColumnPtr;
-using event::ValueView;
 
 // What a key takes in one row, and then in the table of groups.
 constexpr double kExplodedKeyBytes = 64;

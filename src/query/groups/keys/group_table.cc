@@ -4,17 +4,12 @@
 #include <array>
 #include <utility>
 
+#include "query/execution/event_names.h"
 #include "query/execution/interrupted.h"
 #include "query/groups/keys/byte_codec.h"
 #include "query/groups/keys/value_hash.h"
 
 namespace lynxdb::query {
-
-using event::Column;
-using event::ColumnPtr;
-using event::Kind;
-using event::Type;
-using event::ValueView;
 
 namespace {
 

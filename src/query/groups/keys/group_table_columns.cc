@@ -2,14 +2,10 @@
 #include <algorithm>
 
 #include "platform/base/scatter.h"
+#include "query/execution/event_names.h"
 #include "query/groups/keys/group_table_interner.h"
 
 namespace lynxdb::query {
-
-using event::Column;
-using event::Kind;
-using event::Type;
-using event::ValueView;
 
 namespace {
 

@@ -7,14 +7,13 @@
 #include <cstring>
 
 #include "platform/base/scatter.h"
+#include "query/execution/event_names.h"
 #include "query/execution/interrupted.h"
 #include "query/groups/keys/value_hash.h"
 #include "query/groups/keys/word_keys.h"
 
 namespace lynxdb::query {
 
-using event::Type;
-using event::ValueView;
 using word_keys::kLongTag;
 using word_keys::kShortBytesMax;
 using word_keys::kWholeTag;

@@ -4,16 +4,13 @@
 #include <numeric>
 #include <utility>
 
+#include "query/execution/event_names.h"
 #include "query/execution/interrupted.h"
 #include "query/execution/interruptible_sort.h"
 #include "query/groups/keys/group_table.h"
 #include "query/sort/sort_keys.h"
 
 namespace lynxdb::query {
-
-using event::ColumnPtr;
-using event::Type;
-using event::ValueView;
 
 namespace {
 

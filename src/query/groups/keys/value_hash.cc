@@ -3,11 +3,9 @@
 #include <string>
 #include <vector>
 
-namespace lynxdb::query {
+#include "query/execution/event_names.h"
 
-using event::Kind;
-using event::Type;
-using event::ValueView;
+namespace lynxdb::query {
 
 std::uint64_t float_hash(double v, std::uint8_t fraction_digits) {
   if (fraction_digits == 0)
