@@ -23,8 +23,6 @@ namespace {
 // With what else is in the command.
 constexpr std::size_t kRestoredBytesMax = kRebuiltManifestBytesMax + 4096;
 
-using std::chrono::milliseconds;
-
 std::string numeric(const sockaddr& address, socklen_t size) {
   std::array<char, NI_MAXHOST> text{};
   const int failed =

@@ -23,10 +23,9 @@ namespace lynxdb::node {
 namespace {
 
 using std::chrono::milliseconds;
-using std::chrono::seconds;
 
 // A node that cannot form its cluster says so that often.
-constexpr seconds kFormingReport{5};
+constexpr std::chrono::seconds kFormingReport{5};
 constexpr milliseconds kFormingLook{500};  // Whether it must stop.
 constexpr milliseconds kAdmissionLook{10};
 constexpr milliseconds kHandOverTimeout{3000};

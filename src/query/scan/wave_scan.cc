@@ -14,7 +14,6 @@
 namespace lynxdb::scan {
 namespace {
 
-using event::Column;
 using event::EventBatch;
 
 // Rows of a slice: what is decoded, merged and handed on at once.
@@ -233,7 +232,7 @@ Result<std::optional<EventBatch>> WaveScan::next() {
   Slice& slice = *scanned;
   shared_.events += batch.rows();
   if (shared_.marks_batches && batch.rows() > 0)
-    batch.set(query::kFilteredField, Column::nulls(batch.rows()));
+    batch.set(query::kFilteredField, event::Column::nulls(batch.rows()));
   const std::uint64_t sequence = slice.sequence++;
   if (slice.rows->has_more()) {
     batch.set_sequence(sequence);

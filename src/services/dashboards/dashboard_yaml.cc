@@ -7,7 +7,6 @@
 namespace lynxdb::dashboards {
 namespace {
 
-using base::prefixed_lines;
 using base::yaml_member;
 using base::yaml_scalar;
 
@@ -55,13 +54,13 @@ std::string panel_yaml(const Panel& panel) {
   if (panel.width != kColumns) yaml += fmt::format("{}width: {}\n", kIndent, panel.width);
   if (panel.height != kDefaultHeight) yaml += fmt::format("{}height: {}\n", kIndent, panel.height);
   yaml[2] = '-';
-  return prefixed_lines(panel.comment, "  # ") + yaml;
+  return base::prefixed_lines(panel.comment, "  # ") + yaml;
 }
 
 }  // namespace
 
 std::string to_yaml(const Dashboard& dashboard) {
-  std::string yaml = prefixed_lines(dashboard.comment, "# ");
+  std::string yaml = base::prefixed_lines(dashboard.comment, "# ");
   yaml += yaml_member("", "dashboard", dashboard.name);
   yaml += optional_member("", "title", dashboard.title, dashboard.name);
   yaml += optional_member("", "description", dashboard.description);

@@ -15,10 +15,9 @@ namespace {
 using event::Column;
 using event::EventBatch;
 using event::Field;
-using event::Kind;
 
 bool holds_strings(const Column& column) {
-  return column.kind() == Kind::kString || column.kind() == Kind::kDictionary;
+  return column.kind() == event::Kind::kString || column.kind() == event::Kind::kDictionary;
 }
 
 // The first rows tell how long strings are: short ones are found in long ones.

@@ -21,13 +21,11 @@
 namespace lynxdb::catalog {
 namespace {
 
-using alerts::kHourNs;
-using alerts::kMinuteNs;
 using alerts::kSecondNs;
 using alerts::Rule;
 using Templates = std::map<std::string, alerts::Template>;
 
-constexpr std::int64_t kRuleDurationMaxNs = kHourNs * 24 * 366;
+constexpr std::int64_t kRuleDurationMaxNs = alerts::kHourNs * 24 * 366;
 constexpr std::size_t kRuleNameBytesMax = 200;
 constexpr std::size_t kRuleListItemsMax = 20;
 constexpr std::size_t kSamplesMax = 20;
@@ -123,10 +121,10 @@ struct RuleKeys {
 Result<> read_rule_timing(const RuleKeys& keys, Rule& rule) {
   const bool is_logql = rule.query.logql != nullptr;
   TRY(read_rule_duration(keys["interval"], is_logql ? 0 : kSecondNs, rule.interval_ns));
-  if (rule.interval_ns == 0) rule.interval_ns = kMinuteNs;  // As in Prometheus.
+  if (rule.interval_ns == 0) rule.interval_ns = alerts::kMinuteNs;  // As in Prometheus.
   TRY(read_rule_duration(keys["query_offset"], 0, rule.offset_ns));
   rule.window_ns = rule.interval_ns;
-  rule.repeat_ns = rule.is_event_rule() ? 5 * kMinuteNs : 4 * kHourNs;
+  rule.repeat_ns = rule.is_event_rule() ? 5 * alerts::kMinuteNs : 4 * alerts::kHourNs;
   TRY(read_rule_duration(keys["window"], kSecondNs, rule.window_ns));
   TRY(read_rule_duration(keys["repeat"], 0, rule.repeat_ns));
   TRY(read_rule_duration(keys["late"], 0, rule.late_ns));
