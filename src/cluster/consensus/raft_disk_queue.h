@@ -33,8 +33,6 @@ class RaftDiskQueue {
 
   RaftDiskQueue(std::unique_ptr<RaftDisk> disk, Handlers handlers);
   ~RaftDiskQueue() { stop(); }
-  RaftDiskQueue(const RaftDiskQueue&) = delete;
-  RaftDiskQueue& operator=(const RaftDiskQueue&) = delete;
 
   void start();
   // Finishes what is queued. Idempotent.

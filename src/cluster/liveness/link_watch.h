@@ -32,8 +32,6 @@ class LinkWatch {
  public:
   LinkWatch(MetadataEngine& metadata, LinkWatchOptions options);
   ~LinkWatch() { stop(); }
-  LinkWatch(const LinkWatch&) = delete;
-  LinkWatch& operator=(const LinkWatch&) = delete;
 
   Result<ProbeReply> reply_to(const Probe& probe) const EXCLUDES(mutex_);
   // Fails while this node is withdrawn.

@@ -39,8 +39,6 @@ class AutomaticTls {
                                                      cluster::ClusterTlsPtr tls,
                                                      const NodeLog& log);
   ~AutomaticTls() { stop(); }
-  AutomaticTls(const AutomaticTls&) = delete;
-  AutomaticTls& operator=(const AutomaticTls&) = delete;
 
   // Before this node creates that cluster, so that no node of 0.11.0 ever opens its port. Errors:
   // the store's.

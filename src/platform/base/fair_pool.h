@@ -18,8 +18,6 @@ class FairPool {
  public:
   FairPool(std::size_t threads, std::size_t queue_max);
   ~FairPool() { stop(); }
-  FairPool(const FairPool&) = delete;
-  FairPool& operator=(const FairPool&) = delete;
 
   // False, and the task is dropped, if the queue has no room for this tenant or after stop().
   bool try_submit(std::string_view tenant, std::function<void()> task) EXCLUDES(mutex_);

@@ -18,8 +18,6 @@ class PeriodicThread {
  public:
   PeriodicThread() = default;
   ~PeriodicThread() { stop(); }
-  PeriodicThread(const PeriodicThread&) = delete;
-  PeriodicThread& operator=(const PeriodicThread&) = delete;
 
   // `step` returns how long to wait until the next one. The first step always runs. Once.
   void start(std::function<std::chrono::milliseconds()> step) EXCLUDES(mutex_);

@@ -19,8 +19,6 @@ class ThreadPool {
  public:
   explicit ThreadPool(std::size_t threads, std::size_t queue_max = 1024);
   ~ThreadPool() { stop(); }
-  ThreadPool(const ThreadPool&) = delete;
-  ThreadPool& operator=(const ThreadPool&) = delete;
 
   void submit(std::function<void()> task) EXCLUDES(mutex_);
   // False, and the task is dropped, if the queue is full or stop() has been called.

@@ -21,8 +21,6 @@ class Delivery final : public ingest::Observer {
            const Request& head);
   // A request that had neither an outcome nor a response counts as interrupted.
   ~Delivery() override;
-  Delivery(const Delivery&) = delete;
-  Delivery& operator=(const Delivery&) = delete;
 
   void on_parsed(const event::EventBatch& batch) override EXCLUDES(mutex_);
   void on_processed(const event::EventBatch& batch) override EXCLUDES(mutex_);

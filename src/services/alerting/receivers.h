@@ -38,8 +38,6 @@ class Receivers {
 
   Receivers(Parts parts, const config::ClusterConfig& cluster);
   ~Receivers() { stop(); }
-  Receivers(const Receivers&) = delete;
-  Receivers& operator=(const Receivers&) = delete;
 
   notify::Dispatcher& dispatcher() { return dispatcher_; }
 
