@@ -1,7 +1,6 @@
 #include "node/storage_options.h"
 
 #include <algorithm>
-#include <chrono>
 
 #include "node/cluster/rebuild.h"
 #include "node/feature_levels.h"

@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <array>
-#include <utility>
 
 #include "platform/base/suggest.h"
 #include "platform/base/text.h"

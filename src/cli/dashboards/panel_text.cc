@@ -11,7 +11,6 @@
 
 #include "cli/remote/server_call.h"
 #include "cli/status/readable.h"
-#include "data/event/json_writer.h"
 #include "platform/base/json.h"
 #include "platform/base/text.h"
 #include "query/output/number_text.h"

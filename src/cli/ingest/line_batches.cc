@@ -2,9 +2,7 @@
 
 #include <poll.h>
 
-#include <algorithm>
 #include <span>
-#include <utility>
 
 #include "data/event/parse/trace_lines.h"
 #include "platform/base/clock.h"

@@ -6,10 +6,7 @@
 #include <atomic>
 #include <charconv>
 #include <deque>
-#include <functional>
 #include <map>
-#include <memory>
-#include <optional>
 #include <set>
 #include <utility>
 

@@ -12,7 +12,6 @@
 #include <cstring>
 #include <functional>
 #include <iterator>
-#include <memory>
 #include <utility>
 
 #include "platform/base/suggest.h"

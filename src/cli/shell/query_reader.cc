@@ -1,7 +1,6 @@
 #include "cli/shell/query_reader.h"
 
 #include <algorithm>
-#include <utility>
 
 namespace lynxdb::cli {
 namespace {

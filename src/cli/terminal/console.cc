@@ -5,7 +5,6 @@
 #include <iostream>
 
 #include <cerrno>
-#include <string>
 
 #include "query/output/byte_sink.h"
 #include "query/output/terminal_sink.h"

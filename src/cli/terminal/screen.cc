@@ -4,7 +4,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <string>
 
 #include "cli/status/readable.h"
 #include "platform/base/units.h"

@@ -4,8 +4,6 @@
 #include <utility>
 #include <vector>
 
-#include "platform/base/thread.h"
-
 namespace lynxdb::cluster {
 namespace {
 

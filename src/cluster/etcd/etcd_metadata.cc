@@ -10,8 +10,6 @@
 #include "cluster/etcd/etcd_member.h"
 #include "cluster/membership/waiting.h"
 #include "platform/base/check.h"
-#include "platform/base/random_id.h"
-#include "platform/base/thread.h"
 
 namespace lynxdb::cluster {
 namespace {

@@ -1,7 +1,6 @@
 #include "cluster/etcd/etcd_offline.h"
 
 #include <algorithm>
-#include <chrono>
 
 #include "cluster/etcd/etcd_client.h"
 #include "cluster/etcd/etcd_replica.h"

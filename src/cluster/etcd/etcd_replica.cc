@@ -1,7 +1,5 @@
 #include "cluster/etcd/etcd_replica.h"
 
-#include <utility>
-
 #include "consensus/metadata/command.h"
 #include "platform/base/check.h"
 

@@ -2,7 +2,6 @@
 // zones, replicas and leaders.
 #pragma once
 
-#include <algorithm>
 #include <cstddef>
 #include <map>
 #include <optional>

@@ -6,7 +6,6 @@
 #include <map>
 #include <set>
 #include <tuple>
-#include <utility>
 
 #include "consensus/metadata/apply_cluster.h"
 #include "consensus/metadata/metadata_store.h"

@@ -8,7 +8,6 @@
 
 #include <deque>
 #include <optional>
-#include <span>
 #include <vector>
 
 #include "consensus/raft/types.h"

@@ -1,7 +1,5 @@
 #include "data/event/column.h"
 
-#include <algorithm>
-#include <bit>
 #include <cmath>
 #include <cstring>
 

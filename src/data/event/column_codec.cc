@@ -1,7 +1,6 @@
 #include "data/event/column_codec.h"
 
 #include <algorithm>
-#include <cstdint>
 #include <cstring>
 #include <limits>
 #include <string_view>

@@ -2,7 +2,6 @@
 // sent the event (docs/formats/segment.md, "Marks"). They hold field names, but never values.
 #pragma once
 
-#include <algorithm>
 #include <cstdint>
 #include <string>
 #include <string_view>

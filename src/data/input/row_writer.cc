@@ -1,7 +1,6 @@
 #include "data/input/row_writer.h"
 
 #include <algorithm>
-#include <string>
 #include <unordered_map>
 #include <unordered_set>
 #include <utility>

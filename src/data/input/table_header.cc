@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cstddef>
 
 #include "data/event/parse/time_names.h"
 #include "data/event/time/timestamp.h"

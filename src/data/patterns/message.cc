@@ -1,7 +1,6 @@
 #include "data/patterns/message.h"
 
 #include <algorithm>
-#include <string>
 
 #include "data/patterns/characters.h"
 #include "data/patterns/exceptions.h"

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <memory>
 #include <utility>
-#include <vector>
 
 #include "data/event/parse/event_parser.h"
 #include "data/input/nul_runs.h"

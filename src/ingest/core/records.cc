@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <span>
-#include <utility>
 
 #include "data/event/column.h"
 #include "data/event/parse/json_reader.h"

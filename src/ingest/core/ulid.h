@@ -2,7 +2,6 @@
 // 26 characters of Crockford's base 32.
 #pragma once
 
-#include <array>
 #include <cstdint>
 #include <string>
 #include <string_view>

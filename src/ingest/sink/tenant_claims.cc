@@ -8,7 +8,6 @@
 #include "ingest/core/records.h"
 #include "platform/base/check.h"
 #include "platform/base/hash.h"
-#include "platform/base/thread_pool.h"
 #include "storage/store/dedup_window.h"
 
 namespace lynxdb::ingest {

@@ -1,6 +1,5 @@
 #include "node/cluster/cluster_instance.h"
 
-#include <memory>
 #include <optional>
 #include <utility>
 

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <map>
-#include <utility>
 
 #include "cluster/boot_time.h"
 #include "consensus/metadata/replication_policy.h"

@@ -7,7 +7,6 @@
 #include "cluster/boot_time.h"
 #include "node/cluster/cluster_reports.h"
 #include "node/cluster/fault_tolerance.h"
-#include "node/cluster/start_checks.h"
 #include "node/feature_levels.h"
 #include "node/node_context.h"
 #include "node/storage_options.h"

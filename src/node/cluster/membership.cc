@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <utility>
 
 #include "cluster/etcd/etcd_metadata.h"
 #include "cluster/membership/raft_metadata.h"

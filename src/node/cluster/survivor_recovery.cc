@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <chrono>
 #include <map>
-#include <optional>
 #include <utility>
 #include <vector>
 
@@ -25,7 +24,6 @@
 #include "platform/base/random_id.h"
 #include "platform/base/runtime.h"
 #include "platform/base/thread.h"
-#include "storage/store/manifest/manifest.h"
 #include "storage/store/manifest/manifest_recovery.h"
 #include "storage/store/manifest/ownership.h"
 #include "storage/store/manifest/rollback_check.h"

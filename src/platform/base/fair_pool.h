@@ -5,7 +5,6 @@
 #include <functional>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "platform/base/fair_share.h"
 #include "platform/base/mutex.h"

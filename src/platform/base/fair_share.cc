@@ -1,7 +1,5 @@
 #include "platform/base/fair_share.h"
 
-#include <algorithm>
-
 #include "platform/base/check.h"
 
 namespace lynxdb::base {

@@ -3,7 +3,6 @@
 
 #include <atomic>
 #include <cstddef>
-#include <string>
 
 #include "platform/base/memory_gate.h"
 #include "platform/base/result.h"

@@ -5,7 +5,6 @@
 #include <chrono>
 #include <functional>
 #include <optional>
-#include <utility>
 
 #include "platform/base/mutex.h"
 #include "platform/base/shared_threads.h"

@@ -5,7 +5,6 @@
 #include <cstddef>
 #include <deque>
 #include <functional>
-#include <vector>
 
 #include "platform/base/mutex.h"
 #include "platform/base/thread.h"

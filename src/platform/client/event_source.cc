@@ -1,6 +1,5 @@
 #include "platform/client/event_source.h"
 
-#include <algorithm>
 #include <utility>
 
 #include "platform/base/text.h"

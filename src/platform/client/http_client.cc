@@ -3,7 +3,6 @@
 #include <curl/curl.h>
 
 #include <array>
-#include <memory>
 #include <optional>
 
 #include "platform/base/check.h"

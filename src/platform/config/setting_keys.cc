@@ -6,7 +6,6 @@
 #include <cctype>
 #include <chrono>
 #include <functional>
-#include <vector>
 
 #include "platform/base/numbers.h"
 #include "platform/base/text.h"

@@ -8,8 +8,6 @@
 #include <cctype>
 #include <cerrno>
 #include <cstdlib>
-#include <map>
-#include <vector>
 
 #include "platform/base/invariants.h"
 #include "platform/base/suggest.h"

@@ -6,10 +6,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <array>
 #include <optional>
-#include <string>
 #include <utility>
 
 #include "platform/base/check.h"

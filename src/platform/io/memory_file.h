@@ -2,9 +2,7 @@
 // directory.
 #pragma once
 
-#include <map>
 #include <memory>
-#include <set>
 #include <string>
 
 #include "platform/base/clock.h"

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <utility>
-#include <vector>
 
 #include "platform/io/block_files.h"
 #include "platform/io/byte_ranges.h"

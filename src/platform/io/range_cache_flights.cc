@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <utility>
 
 #include "platform/base/parallel.h"
 #include "platform/base/runtime.h"

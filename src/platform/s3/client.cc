@@ -1,6 +1,5 @@
 #include "platform/s3/client.h"
 
-#include <algorithm>
 #include <charconv>
 #include <utility>
 

@@ -2,7 +2,6 @@
 // before they expire.
 #pragma once
 
-#include <memory>
 #include <vector>
 
 #include "platform/base/clock.h"

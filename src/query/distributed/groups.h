@@ -5,7 +5,6 @@
 #include <vector>
 
 #include "query/distributed/share.h"
-#include "query/groups/remote_groups.h"
 
 namespace lynxdb::distributed {
 

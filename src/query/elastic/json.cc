@@ -7,7 +7,6 @@
 #include <cmath>
 
 #include "data/event/value.h"
-#include "platform/base/json.h"
 
 namespace lynxdb::elastic {
 namespace {

@@ -4,7 +4,6 @@
 #include <array>
 #include <cmath>
 #include <ranges>
-#include <utility>
 
 #include "platform/base/hash.h"
 

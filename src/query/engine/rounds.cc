@@ -4,7 +4,6 @@
 #include <chrono>
 #include <memory>
 #include <numeric>
-#include <span>
 #include <string>
 #include <utility>
 

@@ -1,7 +1,6 @@
 #include "query/files/line_source.h"
 
 #include <algorithm>
-#include <atomic>
 #include <chrono>
 #include <map>
 #include <optional>

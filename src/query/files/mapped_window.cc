@@ -1,7 +1,6 @@
 #include "query/files/mapped_window.h"
 
 #include <algorithm>
-#include <utility>
 
 namespace lynxdb::query {
 namespace {

@@ -11,7 +11,6 @@
 #include "query/scan/key_pruning.h"
 #include "query/scan/segment_opener.h"
 #include "query/scan/summary_plan.h"
-#include "storage/segment/segment_head.h"
 #include "storage/segment/summary/table.h"
 
 namespace lynxdb::scan {

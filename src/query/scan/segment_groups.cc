@@ -12,7 +12,6 @@
 #include "query/scan/heads_ahead.h"
 #include "query/scan/store_source.h"
 #include "query/scan/unit_scan.h"
-#include "storage/segment/segment_head.h"
 
 namespace lynxdb::scan {
 namespace {

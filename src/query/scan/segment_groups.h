@@ -1,8 +1,6 @@
 // The groups of segments for one scan: read from the result cache, or computed and stored.
 #pragma once
 
-#include <atomic>
-#include <chrono>
 #include <functional>
 #include <set>
 #include <span>

@@ -1,7 +1,6 @@
 // The stored texts that a query can call by name: macros, event types, tags and saved searches.
 #pragma once
 
-#include <cstddef>
 #include <functional>
 #include <map>
 #include <string>

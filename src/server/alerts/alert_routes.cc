@@ -8,7 +8,6 @@
 #include "server/receivers/receiver_routes.h"
 #include "server/routes/route_queue.h"
 #include "server/routes/routes.h"
-#include "services/auth/caller.h"
 #include "services/catalog/edit.h"
 #include "services/catalog/kinds/alerts.h"
 #include "services/catalog/list_items.h"

@@ -17,7 +17,6 @@
 #include "server/routes/routes.h"
 #include "services/alerts/test_report.h"
 #include "services/auth/audience.h"
-#include "services/auth/caller.h"
 #include "services/auth/reads.h"
 
 namespace lynxdb::server {

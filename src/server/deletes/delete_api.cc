@@ -11,7 +11,6 @@
 #include "server/deletes/delete_json.h"
 #include "server/deletes/delete_request.h"
 #include "server/http/errors.h"
-#include "server/http/exchange.h"
 #include "server/routes/list_response.h"
 #include "server/routes/route_queue.h"
 #include "services/auth/caller.h"

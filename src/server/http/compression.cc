@@ -5,8 +5,6 @@
 
 #include <algorithm>
 #include <cctype>
-#include <cstring>
-#include <optional>
 
 #include "platform/base/bytes.h"
 #include "platform/base/c_ptr.h"

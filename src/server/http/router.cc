@@ -1,6 +1,5 @@
 #include "server/http/router.h"
 
-#include <algorithm>
 #include <set>
 
 #include "platform/base/percent_encoding.h"

@@ -1,6 +1,5 @@
 #include "server/http/websocket_messages.h"
 
-#include <algorithm>
 #include <cstring>
 
 #include "platform/base/text.h"

@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "platform/config/memory_shares.h"
-#include "query/engine/cache/result_cache.h"
 #include "query/execution/allocation_meter.h"
 #include "query/lookups/table_cache.h"
 #include "query/scan/segment_opener.h"

@@ -6,10 +6,8 @@
 
 #include "platform/base/suggest.h"
 #include "server/auth/named_audience.h"
-#include "server/http/exchange.h"
 #include "services/alerting/evaluator.h"
 #include "services/alerting/receivers.h"
-#include "services/auth/caller.h"
 #include "services/notify/receiver_names.h"
 
 namespace lynxdb::server {

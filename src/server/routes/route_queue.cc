@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "query/execution/spare_core.h"
-#include "server/http/errors.h"
 #include "services/auth/tenant.h"
 
 namespace lynxdb::server {

@@ -1,6 +1,5 @@
 #include "services/alerting/redaction_record.h"
 
-#include <optional>
 #include <utility>
 #include <vector>
 

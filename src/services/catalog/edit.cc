@@ -13,7 +13,6 @@
 #include "platform/config/server_config.h"
 #include "services/auth/access.h"
 #include "services/auth/rights.h"
-#include "services/catalog/kinds/index.h"
 #include "services/catalog/kinds/search.h"
 #include "services/catalog/role_changes.h"
 #include "services/catalog/rule_authors.h"

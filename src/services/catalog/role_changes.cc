@@ -7,9 +7,7 @@
 #include <cstddef>
 #include <map>
 #include <set>
-#include <string>
 #include <utility>
-#include <vector>
 
 #include "services/auth/access.h"
 #include "services/auth/audience.h"

@@ -6,7 +6,6 @@
 #include <charconv>
 #include <functional>
 #include <map>
-#include <string>
 #include <tuple>
 #include <utility>
 

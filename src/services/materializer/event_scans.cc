@@ -1,7 +1,5 @@
 #include "services/materializer/event_scans.h"
 
-#include <utility>
-
 #include "platform/base/runtime.h"
 #include "query/engine/shard.h"
 

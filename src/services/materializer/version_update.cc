@@ -1,9 +1,7 @@
 #include "services/materializer/version_update.h"
 
 #include <algorithm>
-#include <map>
 #include <set>
-#include <string>
 #include <utility>
 
 #include "query/views/key_filter.h"

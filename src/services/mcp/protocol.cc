@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <array>
 #include <optional>
-#include <vector>
 
 #include "data/event/json_object.h"
 #include "data/event/json_writer.h"

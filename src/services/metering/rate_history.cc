@@ -4,7 +4,6 @@
 #include <cmath>
 #include <sstream>
 #include <utility>
-#include <vector>
 
 #include <fmt/format.h>
 

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <iterator>
-#include <utility>
 
 #include "ingest/pipelines/lookup_scope.h"
 #include "services/catalog/kinds/pipeline.h"

@@ -6,7 +6,6 @@
 #include <array>
 #include <iterator>
 #include <optional>
-#include <utility>
 
 #include "platform/base/units.h"
 #include "services/alerting/redaction_record.h"

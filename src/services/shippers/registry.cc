@@ -5,8 +5,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <utility>
-#include <vector>
 
 #include "platform/base/index_name.h"
 #include "services/auth/token.h"

@@ -7,7 +7,6 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "consensus/metadata/lookup_tables.h"
 #include "consensus/metadata/metadata_store.h"

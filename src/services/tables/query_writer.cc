@@ -13,7 +13,6 @@
 #include "services/auth/caller.h"
 #include "services/catalog/kinds/view.h"
 #include "services/tables/collect.h"
-#include "services/tables/lookup_store.h"
 
 namespace lynxdb::tables {
 namespace {

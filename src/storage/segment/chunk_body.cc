@@ -1,7 +1,6 @@
 #include "storage/segment/chunk_body.h"
 
 #include <algorithm>
-#include <utility>
 
 #include "platform/base/bytes.h"
 #include "platform/base/hash.h"

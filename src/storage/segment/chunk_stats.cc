@@ -5,7 +5,6 @@
 #include <limits>
 #include <span>
 #include <string>
-#include <string_view>
 
 #include "platform/base/byte_block.h"
 #include "storage/segment/encoding/prefetch.h"

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "platform/base/thread.h"
-#include "storage/segment/row_group_codec.h"
 #include "storage/segment/stripes.h"
 
 namespace lynxdb::segment {

@@ -5,7 +5,6 @@
 
 #include "cluster.grpc.pb.h"
 #include "cluster/rpc/grpc/channel.h"
-#include "platform/base/thread.h"
 
 namespace lynxdb::cluster {
 namespace {

@@ -1,7 +1,5 @@
 #include "consensus/raft/simulation/world.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cstdio>
 #include <utility>

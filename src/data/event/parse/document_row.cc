@@ -1,8 +1,5 @@
 #include "data/event/parse/document_row.h"
 
-#include <utility>
-#include <vector>
-
 namespace lynxdb::event {
 namespace {
 

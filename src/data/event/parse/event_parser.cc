@@ -1,6 +1,5 @@
 #include "data/event/parse/event_parser.h"
 
-#include <algorithm>
 #include <array>
 #include <cstring>
 #include <utility>

@@ -1,7 +1,6 @@
 #include "data/event/parse/syslog_scan.h"
 
 #include <algorithm>
-#include <array>
 
 #include "data/event/parse/key_value.h"
 #include "data/event/parse/text.h"

@@ -4,7 +4,6 @@
 #include <array>
 #include <charconv>
 #include <cmath>
-#include <limits>
 
 #include "data/event/time/civil.h"
 #include "data/event/time/clock_lines.h"

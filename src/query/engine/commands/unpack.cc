@@ -8,11 +8,7 @@
 #include <memory>
 #include <optional>
 #include <set>
-#include <string>
-#include <string_view>
 #include <unordered_map>
-#include <utility>
-#include <vector>
 
 #include "data/event/attached_fields.h"
 #include "data/formats/fields.h"

@@ -11,7 +11,6 @@
 #include "query/engine/logql/replay_search.h"
 #include "query/engine/logql/scan_rows.h"
 #include "query/engine/rows/batch_spool.h"
-#include "query/engine/rows/row_spool.h"
 #include "query/execution/budget_error.h"
 
 namespace lynxdb::query {

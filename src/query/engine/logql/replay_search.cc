@@ -10,7 +10,6 @@
 #include <string>
 #include <utility>
 #include <variant>
-#include <vector>
 
 #include "platform/base/shortcuts.h"
 #include "query/engine/cache/cacheable_shard.h"

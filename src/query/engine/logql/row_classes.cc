@@ -1,6 +1,5 @@
 #include "query/engine/logql/row_classes.h"
 
-#include <cstddef>
 #include <unordered_map>
 
 namespace lynxdb::query {

@@ -5,10 +5,8 @@
 #include <algorithm>
 #include <memory>
 #include <span>
-#include <string>
 #include <utility>
 #include <variant>
-#include <vector>
 
 #include "query/engine/logql/arguments.h"
 #include "query/engine/logql/sampler.h"

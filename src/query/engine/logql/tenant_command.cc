@@ -1,8 +1,6 @@
 // logql_tenant tenants=("a", ...): keeps the events of these tenants, where "" stands for none.
 #include <algorithm>
-#include <cstddef>
 #include <cstdint>
-#include <memory>
 #include <string>
 #include <string_view>
 #include <utility>

@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <atomic>
 #include <cctype>
-#include <span>
 #include <string_view>
 #include <utility>
 

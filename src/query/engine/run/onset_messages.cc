@@ -12,7 +12,6 @@
 
 #include "data/event/common_fields.h"
 #include "data/patterns/message.h"
-#include "query/engine/plan/plan.h"
 #include "query/engine/plan/rewrite.h"
 #include "query/engine/rows/row_spool.h"
 #include "query/engine/run/lead_rows.h"

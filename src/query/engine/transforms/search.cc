@@ -1,7 +1,6 @@
 #include "query/engine/transforms/search.h"
 
 #include <algorithm>
-#include <utility>
 
 #include "query/engine/rows/from_function.h"
 #include "query/engine/transforms/term_literals.h"

@@ -1,6 +1,5 @@
 #include "query/expression/buckets/time_bucket.h"
 
-#include <algorithm>
 #include <limits>
 #include <string>
 #include <utility>

@@ -1,7 +1,6 @@
 // For functions that take a single value as a list of one, and are defined by one row.
 #pragma once
 
-#include <span>
 #include <utility>
 
 #include "query/execution/expression_memory.h"

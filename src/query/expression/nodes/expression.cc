@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <iterator>
-#include <utility>
 
 #include "query/expression/nodes/field.h"
 #include "query/expression/nodes/nodes.h"

@@ -1,8 +1,6 @@
 #include "query/groups/aggregates/aggregate.h"
 
-#include <array>
 #include <numeric>
-#include <string_view>
 #include <vector>
 
 #include "platform/base/check.h"

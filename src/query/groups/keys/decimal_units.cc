@@ -1,7 +1,6 @@
 #include "query/groups/keys/decimal_units.h"
 
 #include <algorithm>
-#include <array>
 #include <bit>
 
 #include "platform/base/byte_block.h"

@@ -2,7 +2,6 @@
 #include "query/groups/keys/group_table_interner.h"
 
 #include <algorithm>
-#include <bit>
 #include <charconv>
 #include <cstring>
 

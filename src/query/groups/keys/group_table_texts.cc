@@ -1,7 +1,5 @@
 #include "query/groups/keys/group_table_texts.h"
 
-#include <bit>
-
 namespace lynxdb::query {
 
 void TextTable::grow() {

@@ -6,7 +6,6 @@
 #include "query/spl2/commands/aggregate_results.h"
 #include "query/spl2/commands/command_parsers.h"
 #include "query/spl2/expansion/generated.h"
-#include "query/spl2/expansion/rewriter.h"
 #include "query/spl2/expressions/expression_parser.h"
 #include "query/spl2/syntax/option_parser.h"
 

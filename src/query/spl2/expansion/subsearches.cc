@@ -1,6 +1,5 @@
 #include "query/spl2/expansion/subsearches.h"
 
-#include <algorithm>
 #include <utility>
 
 #include "query/spl2/descriptor.h"

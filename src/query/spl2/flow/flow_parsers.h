@@ -2,9 +2,6 @@
 // the parser knows which was written. See CommandParser for the contract.
 #pragma once
 
-#include <vector>
-
-#include "query/spl2/ast.h"
 #include "query/spl2/command_table.h"
 #include "query/spl2/syntax/context.h"
 

@@ -1,9 +1,7 @@
 // `dashboard: NAME`.
 #pragma once
 
-#include <string>
 #include <string_view>
-#include <vector>
 
 #include "services/catalog/kind.h"
 #include "services/dashboards/dashboard.h"

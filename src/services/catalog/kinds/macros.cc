@@ -4,10 +4,8 @@
 
 #include <algorithm>
 #include <array>
-#include <functional>
 #include <map>
 #include <optional>
-#include <string>
 #include <utility>
 #include <variant>
 #include <vector>

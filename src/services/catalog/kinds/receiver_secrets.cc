@@ -2,8 +2,6 @@
 
 #include <yaml-cpp/emitter.h>
 
-#include <string>
-
 #include "platform/config/setting_keys.h"
 
 namespace lynxdb::catalog {

@@ -11,7 +11,6 @@
 #include <string>
 #include <vector>
 
-#include "platform/base/bytes.h"
 #include "platform/base/result.h"
 #include "storage/segment/encoding/compression.h"
 #include "storage/segment/encoding/payload.h"

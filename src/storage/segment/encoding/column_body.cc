@@ -8,8 +8,6 @@
 #include "storage/segment/encoding/floats.h"
 #include "storage/segment/encoding/integers.h"
 #include "storage/segment/encoding/limits.h"
-#include "storage/segment/encoding/null_rows.h"
-#include "storage/segment/encoding/texts.h"
 
 namespace lynxdb::segment {
 namespace {

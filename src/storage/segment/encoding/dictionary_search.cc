@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <string_view>
 
 #include "platform/base/ascii.h"
 #include "storage/segment/encoding/template_layout.h"

@@ -17,7 +17,6 @@
 #include <string>
 #include <vector>
 
-#include "platform/base/bytes.h"
 #include "platform/base/result.h"
 #include "storage/segment/chunk_codec.h"
 #include "storage/segment/encoding/codes.h"

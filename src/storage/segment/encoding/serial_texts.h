@@ -12,7 +12,6 @@
 #include <utility>
 #include <vector>
 
-#include "platform/base/bytes.h"
 #include "platform/base/result.h"
 #include "storage/segment/encoding/integers.h"
 #include "storage/segment/encoding/payload.h"

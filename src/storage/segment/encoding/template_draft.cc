@@ -1,7 +1,5 @@
 #include "storage/segment/encoding/template_draft.h"
 
-#include <algorithm>
-
 #include "platform/base/text_words.h"
 
 namespace lynxdb::segment {

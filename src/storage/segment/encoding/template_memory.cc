@@ -3,7 +3,6 @@
 #include <cstdint>
 #include <string_view>
 #include <unordered_map>
-#include <utility>
 
 namespace lynxdb::segment {
 namespace {

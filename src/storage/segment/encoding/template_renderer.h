@@ -1,7 +1,6 @@
 // Writes the texts of templates, row by row.
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
 #include <span>
 

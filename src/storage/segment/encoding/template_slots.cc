@@ -1,7 +1,6 @@
 #include "storage/segment/encoding/template_slots.h"
 
 #include <algorithm>
-#include <array>
 #include <cstring>
 #include <memory>
 #include <optional>

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cstring>
-#include <utility>
 
 #include "platform/base/byte_block.h"
 #include "platform/base/stop_scope.h"

@@ -1,7 +1,6 @@
 #include "storage/segment/encoding/text_hits.h"
 
 #include <algorithm>
-#include <array>
 #include <bit>
 #include <cstring>
 #include <utility>

@@ -14,7 +14,6 @@
 #include <string>
 #include <vector>
 
-#include "platform/base/bytes.h"
 #include "platform/base/result.h"
 #include "storage/segment/encoding/payload.h"
 

@@ -18,11 +18,8 @@
 #include "storage/store/manifest/manifest_mirror.h"
 #include "storage/store/object_source.h"
 #include "storage/store/recovery.h"
-#include "storage/store/replicated_log.h"
 #include "storage/store/staging.h"
-#include "storage/store/tail.h"
 #include "storage/store/uploader.h"
-#include "storage/store/wal/wal.h"
 
 namespace lynxdb::storage {
 namespace {

@@ -8,7 +8,6 @@
 #include "platform/base/hash.h"
 #include "storage/segment/stripes.h"
 #include "storage/store/grouping/row_keys.h"
-#include "storage/store/grouping/stream_choice.h"
 
 namespace lynxdb::storage {
 namespace {

@@ -1,7 +1,6 @@
 #include "storage/store/manifest/manifest_mirror.h"
 
 #include <algorithm>
-#include <chrono>
 #include <utility>
 #include <vector>
 

@@ -2,7 +2,6 @@
 
 #include <cstring>
 #include <limits>
-#include <type_traits>
 
 #include <fmt/format.h>
 
