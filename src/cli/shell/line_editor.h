@@ -19,8 +19,6 @@ class LineEditor {
 
   explicit LineEditor(Complete complete);
   ~LineEditor();
-  LineEditor(const LineEditor&) = delete;
-  LineEditor& operator=(const LineEditor&) = delete;
 
   // Ctrl-C gives kInterrupted, Ctrl-D on an empty line kEnd.
   InputLine read(const std::string& prompt);

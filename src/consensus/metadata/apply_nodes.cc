@@ -33,12 +33,6 @@ void leave_everything(State& state, NodeId node, LeftLog log) {
   elect_everywhere(state);
 }
 
-NodeEntry* find_by_name(State& state, std::string_view name) {
-  for (auto& [id, node] : state.nodes)
-    if (node.name == name) return &node;
-  return nullptr;
-}
-
 LeftLog left_log(const NodeEntry& node, const RegisterNode& command) {
   if (node.incarnation != command.incarnation) return LeftLog::kNothing;
   if (!command.log_is_whole) return LeftLog::kCutOff;
@@ -61,7 +55,7 @@ Result<> change(State& state, const RegisterNode& command) {
     return conflict("node " + command.name +
                     " was removed from the cluster: it can rejoin with an empty data_dir");
   }
-  NodeEntry* node = find_by_name(state, command.name);
+  auto* node = const_cast<NodeEntry*>(find_node(state, command.name));
   const NodeEpoch epoch = node == nullptr ? 0 : node->epoch;
   if (node != nullptr && node->incarnation != command.incarnation && !node->fenced) {
     return conflict("a node named " + command.name + " is running at " + node->cluster_address +

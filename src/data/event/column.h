@@ -125,6 +125,7 @@ class Column {
   static ColumnPtr constant(const Value& value, std::size_t rows);
 
   Kind kind() const { return kind_; }
+  bool holds_strings() const { return kind() == Kind::kString || kind() == Kind::kDictionary; }
   std::size_t size() const { return rows_; }
   bool is_null(std::size_t row) const {
     return kind_ == Kind::kNull || nulls_.test(row) ||

@@ -46,12 +46,6 @@ void Ulid::write(char* out) const {
   }
 }
 
-std::string Ulid::text() const {
-  std::string text(kTextBytes, '\0');
-  write(text.data());
-  return text;
-}
-
 event::ColumnPtr make_ids(std::size_t rows, Ulid id) {
   const auto arena = std::make_shared<event::Arena>();
   std::vector<std::string_view> texts;

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <cstdint>
-#include <string>
 #include <string_view>
 
 #include "data/event/column.h"
@@ -21,7 +20,6 @@ class Ulid {
   // The one after it: of the events of one request, each has the id after that of the one before.
   void advance();
   void write(char* out) const;  // kTextBytes characters.
-  std::string text() const;
 
  private:
   std::uint64_t high_ = 0;

@@ -18,8 +18,6 @@ class MemoryBudget {
   // What is reserved here is reserved in `pool`, too, when there is one: a limit for several
   // budgets together. It must outlive this.
   explicit MemoryBudget(std::size_t limit_bytes, MemoryBudget* pool = nullptr);
-  MemoryBudget(const MemoryBudget&) = delete;
-  MemoryBudget& operator=(const MemoryBudget&) = delete;
 
   bool try_reserve(std::size_t bytes);
   void release(std::size_t bytes);

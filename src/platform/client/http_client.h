@@ -66,8 +66,6 @@ class HttpClient {
 
   explicit HttpClient(Options options);
   ~HttpClient();
-  HttpClient(const HttpClient&) = delete;
-  HttpClient& operator=(const HttpClient&) = delete;
 
   // Any status is a success here. The body of a 2xx goes to `on_body` when there is one, other
   // bodies are collected. Servers that cannot be reached are passed over; later requests start

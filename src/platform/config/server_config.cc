@@ -1,7 +1,6 @@
 #include "platform/config/server_config.h"
 
 #include <algorithm>
-#include <cstdlib>
 
 #include "platform/base/machine_limits.h"
 #include "platform/base/units.h"

@@ -30,8 +30,6 @@ class ArchiveReader {
   ArchiveReader(std::string name, std::unique_ptr<ByteStream> input,
                 std::shared_ptr<InputFile> file);
   ~ArchiveReader();
-  ArchiveReader(const ArchiveReader&) = delete;
-  ArchiveReader& operator=(const ArchiveReader&) = delete;
 
   const std::string& name() const { return name_; }
   // How far `file` has been read.

@@ -67,10 +67,6 @@ Result<std::size_t> end_of_line(Window& window, std::size_t from, std::size_t li
   }
 }
 
-}  // namespace
-
-namespace {
-
 // Where the first line that begins in a range stands in its bytes (which begin one byte earlier
 // when the range is not at the file's start); their size when none does.
 std::size_t first_line(std::string_view in_range, std::size_t lookback) {

@@ -114,8 +114,6 @@ class MaxMindDatabase final : public GeoDatabase {
   ~MaxMindDatabase() override {
     if (status_ == MMDB_SUCCESS) MMDB_close(&database_);
   }
-  MaxMindDatabase(const MaxMindDatabase&) = delete;
-  MaxMindDatabase& operator=(const MaxMindDatabase&) = delete;
 
   int status() const { return status_; }
   bool is_copy_of(const std::string& path) const { return path == path_ && file_->matches(path); }

@@ -45,8 +45,6 @@ class Fetches {
   Fetches(FetchPool& pool, std::function<bool()> must_stop)
       : pool_(pool), must_stop_(std::move(must_stop)) {}
   ~Fetches();  // Waits for those that have begun.
-  Fetches(const Fetches&) = delete;
-  Fetches& operator=(const Fetches&) = delete;
 
   void add(Job job);
   bool must_stop() const { return has_ended_ || must_stop_(); }

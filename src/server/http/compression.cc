@@ -4,7 +4,6 @@
 #include <zlib.h>
 
 #include <algorithm>
-#include <cctype>
 
 #include "platform/base/bytes.h"
 #include "platform/base/c_ptr.h"

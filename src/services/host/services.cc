@@ -1,7 +1,6 @@
 #include "services/host/services.h"
 
 #include <algorithm>
-#include <ctime>
 #include <utility>
 
 #include "platform/base/cpu_quota.h"

@@ -65,8 +65,6 @@ class QueryContext {
   QueryContext(QueryService& service, QueryJob& job, std::int64_t now_ns, Activity& activity,
                std::shared_ptr<const auth::Caller> caller);
   ~QueryContext();
-  QueryContext(const QueryContext&) = delete;
-  QueryContext& operator=(const QueryContext&) = delete;
 
   const std::string& id() const { return activity_.id(); }
   Activity& activity() { return activity_; }

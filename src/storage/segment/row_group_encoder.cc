@@ -15,10 +15,6 @@ using event::Column;
 using event::EventBatch;
 using event::Field;
 
-bool holds_strings(const Column& column) {
-  return column.kind() == event::Kind::kString || column.kind() == event::Kind::kDictionary;
-}
-
 // The first rows tell how long strings are: short ones are found in long ones.
 std::size_t text_bytes(const Column& column) {
   constexpr std::size_t kSample = 256;
@@ -34,7 +30,7 @@ std::vector<std::size_t> text_order(const EventBatch& batch) {
   std::vector<std::pair<std::size_t, std::size_t>> order;  // Length, field.
   for (std::size_t i = 0; i < batch.field_count(); ++i) {
     const Field& field = batch.fields()[i];
-    if (!holds_strings(*field.column)) continue;
+    if (!field.column->holds_strings()) continue;
     const std::size_t length = field.name == event::kRaw ? SIZE_MAX : text_bytes(*field.column);
     order.emplace_back(length, i);
   }
@@ -57,7 +53,7 @@ bool is_worth_a_look(const Column& column, std::size_t columns) {
 std::vector<std::size_t> encoding_order(const EventBatch& batch) {
   std::vector<std::size_t> order;
   for (std::size_t i = 0; i < batch.field_count(); ++i)
-    if (!holds_strings(*batch.fields()[i].column)) order.push_back(i);
+    if (!batch.fields()[i].column->holds_strings()) order.push_back(i);
   for (const std::size_t i : text_order(batch)) order.push_back(i);
   return order;
 }
@@ -72,7 +68,7 @@ std::vector<TemplateMemory*> memories_of(const EventBatch& batch, TemplateMemori
   if (batch.field_count() > kColumnsMax) return of_field;
   for (std::size_t i = 0; i < batch.field_count(); ++i) {
     const Field& field = batch.fields()[i];
-    if (holds_strings(*field.column))
+    if (field.column->holds_strings())
       of_field[i] = &((*memories)[field.name] = std::move(before[field.name]));
   }
   return of_field;
@@ -88,7 +84,7 @@ class FieldEncoder {
   EncodedChunk encode(std::size_t place, TemplateMemory* memory) {
     const Column& column = *batch_.fields()[order_[place]].column;
     return encode_chunk(
-        column, {options_.compression, holds_strings(column) ? &before(place) : nullptr, memory});
+        column, {options_.compression, column.holds_strings() ? &before(place) : nullptr, memory});
   }
 
  private:

@@ -22,8 +22,6 @@ class StagedSegment {
                                                            metadata::SegmentEntry entry,
                                                            std::shared_ptr<const void> upload);
   ~StagedSegment();
-  StagedSegment(const StagedSegment&) = delete;
-  StagedSegment& operator=(const StagedSegment&) = delete;
 
   const metadata::SegmentEntry& entry() const { return entry_; }
   const std::shared_ptr<const segment::SegmentReader>& reader() const { return reader_; }

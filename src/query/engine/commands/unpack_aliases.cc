@@ -13,6 +13,7 @@
 #include "platform/base/suggest.h"
 #include "query/engine/commands/unpack.h"
 #include "query/engine/plan/command_descriptor.h"
+#include "query/expression/nodes/json_path.h"
 #include "query/spl2/commands/command_parsers.h"
 #include "query/spl2/expansion/rewriter.h"
 #include "query/spl2/expressions/expression_parser.h"
@@ -158,16 +159,6 @@ bool parse_json_command(spl2::Context& context, std::string_view word,
   if (source != all.end()) std::rotate(source, source + 1, all.end());
   out.add("eval", std::move(eval));
   return true;
-}
-
-// items{}.sku is items[*].sku.
-std::string spath_as_json_path(std::string_view path) {
-  std::string result;
-  for (const char c : path) {
-    if (c == '}' && result.ends_with('[')) result += '*';
-    result += c == '{' ? '[' : c == '}' ? ']' : c;
-  }
-  return result;
 }
 
 bool parse_spath_command(spl2::Context& context, std::string_view word,

@@ -26,10 +26,6 @@ const std::vector<event::Column::Owner>& string_owners(const event::Column& colu
                                                    : column.owners();
 }
 
-bool holds_strings(const event::Column& column) {
-  return column.kind() == event::Kind::kString || column.kind() == event::Kind::kDictionary;
-}
-
 // Calls `use` with the text form of a value, of each element of a list, until it returns false.
 template <typename Use>
 void each_text(event::ValueView value, std::string& scratch, Use&& use) {
@@ -110,7 +106,7 @@ class RexTransform final : public Transform {
       by_entry = !SearchTrial::has_failed();
     }
     if (fits && !by_entry)
-      found = holds_strings(source) ? find_in_strings(source) : find_in_values(source);
+      found = source.holds_strings() ? find_in_strings(source) : find_in_values(source);
     found.resize(by_entry ? source.dictionary()->size() : source.size());
     for (std::size_t g = 0; g < group_count(); ++g) {
       event::ColumnPtr column = by_entry && before[g] == nullptr
@@ -218,7 +214,7 @@ class RexTransform final : public Transform {
     std::vector<event::Column::Owner> owners;
     if (found.made != nullptr)
       owners.push_back(found.made);
-    else if (holds_strings(source))
+    else if (source.holds_strings())
       owners = string_owners(source);
     std::vector<std::string_view>& views = found.groups[group];
     if (before == nullptr) {
@@ -255,7 +251,7 @@ class RexTransform final : public Transform {
     std::vector<Lists> lists(group_count());
     std::vector<std::string_view> scratch(regex_->group_count() + 1);
     // Texts that no column has are copied.
-    const auto made = holds_strings(source) ? nullptr : std::make_shared<event::Arena>();
+    const auto made = source.holds_strings() ? nullptr : std::make_shared<event::Arena>();
     std::vector<std::uint8_t> matched(source.size());
     std::string text;
     for (std::size_t row = 0; row < source.size(); ++row) {

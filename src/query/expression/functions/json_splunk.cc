@@ -19,14 +19,8 @@ std::string_view json_argument(event::ValueView value) {
   return value.type() == event::Type::kString ? value.as_string() : std::string_view();
 }
 
-// `items{}.sku` is `items[*].sku`.
 std::optional<JsonPath> splunk_path(event::ValueView value) {
-  std::string path;
-  for (const char c : event::text(single(value))) {
-    if (c == '}' && path.ends_with('[')) path += '*';
-    path += c == '{' ? '[' : c == '}' ? ']' : c;
-  }
-  return JsonPath::parse(path);
+  return JsonPath::parse(spath_as_json_path(event::text(single(value))));
 }
 
 // Scalars typed, everything else as JSON text.

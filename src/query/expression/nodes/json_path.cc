@@ -240,6 +240,15 @@ Value JsonPath::extract(std::string_view json) const {
   return std::move(walk).result();
 }
 
+std::string spath_as_json_path(std::string_view path) {
+  std::string result;
+  for (const char c : path) {
+    if (c == '}' && result.ends_with('[')) result += '*';
+    result += c == '{' ? '[' : c == '}' ? ']' : c;
+  }
+  return result;
+}
+
 bool looks_like_json(std::string_view text) {
   const std::size_t first = text.find_first_not_of(" \t\r\n");
   return first != std::string_view::npos && (text[first] == '{' || text[first] == '[');

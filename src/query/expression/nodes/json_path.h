@@ -36,6 +36,9 @@ class JsonPath {
   std::vector<Step> steps_;
 };
 
+// Splunk's `items{}.sku` is `items[*].sku`.
+std::string spath_as_json_path(std::string_view path);
+
 // Text that may be a JSON object or array: starts like one.
 bool looks_like_json(std::string_view text);
 

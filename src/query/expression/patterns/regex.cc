@@ -106,14 +106,14 @@ struct Regex::WordEngine {
   }
 };
 
-Regex::Regex(std::string_view pattern) : pattern_(pattern) {}
+Regex::Regex() = default;
 Regex::~Regex() = default;
 
 Result<RegexPtr> Regex::compile(std::string_view pattern, bool ascii_words) {
   TRY(current_cancellation().check());
   const std::string translated = TRY(to_re2_syntax(pattern));
 
-  const std::shared_ptr<Regex> regex(new Regex(pattern));
+  const std::shared_ptr<Regex> regex(new Regex);
   Result<BoundedRegexPtr> engine = BoundedRegex::compile(translated);
   if (!engine)
     return Error{ErrorCode::kInvalidArgument, "invalid regex: " + engine.error().message};

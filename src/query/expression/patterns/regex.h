@@ -47,8 +47,7 @@ class Regex {
   Regex(const Regex&) = delete;
   Regex& operator=(const Regex&) = delete;
 
-  const std::string& pattern() const { return pattern_; }  // As written.
-  std::size_t compile_cost() const;                        // As in BoundedRegex.
+  std::size_t compile_cost() const;  // As in BoundedRegex.
   // Groups in parentheses, named or not; group 0, the whole match, is not counted.
   std::size_t group_count() const { return group_count_; }
   const std::vector<NamedGroup>& named_groups() const { return named_groups_; }  // By index.
@@ -70,12 +69,11 @@ class Regex {
  private:
   struct WordEngine;
 
-  explicit Regex(std::string_view pattern);
+  Regex();
   const BoundedRegex& engine_for(std::string_view text, TextNotes& notes) const;
   bool search(std::string_view text, std::span<std::string_view> groups, std::size_t start,
               TextNotes& notes) const;
 
-  std::string pattern_;
   // Text that every match contains: looked for before the engine starts.
   std::optional<base::SubstringFinder> literal_;
   bool is_literal_ = false;              // The pattern is that text and nothing else.

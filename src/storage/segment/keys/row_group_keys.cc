@@ -26,10 +26,6 @@ using event::ValueView;
 // Natural text has up to about 25,000 in a row group.
 constexpr std::size_t kGramsMax = 60'000;
 
-bool is_text_column(const Column& column) {
-  return column.kind() == Kind::kString || column.kind() == Kind::kDictionary;
-}
-
 bool visit_scalars(ValueView value, const auto& visit) {
   if (value.type() != Type::kList) return value.is_null() || visit(value);
   for (std::size_t i = 0; i < value.list_size(); ++i)
@@ -175,8 +171,8 @@ void KeyExtractor::add_field(const event::Field& field, bool is_searched) {
   const std::size_t labels_max = std::clamp<std::size_t>(column.size() / 16, kSamples, 512);
   if (!is_exempt && collect_distinct(column, labels_max, distinct)) {
     for (const ValueView value : distinct) add_value(name, value);
-    if (!is_text_column(column)) mark(FieldFact::kWithoutText);
-    if (is_searched || is_text_column(column))
+    if (!column.holds_strings()) mark(FieldFact::kWithoutText);
+    if (is_searched || column.holds_strings())
       label_texts_.insert(label_texts_.end(), distinct.begin(), distinct.end());
     return;
   }
@@ -190,7 +186,7 @@ void KeyExtractor::add_field(const event::Field& field, bool is_searched) {
                           });
   if (!has_values) mark(FieldFact::kWithoutValues);
   const bool has_text =
-      is_text_column(column) &&
+      column.holds_strings() &&
       (is_searched || !(is_exempt || has_values || begins_with_date(distinct[0].as_string())));
   if (!has_text) mark(FieldFact::kWithoutText);
   if (has_text || is_searched) text_columns_.push_back(&column);

@@ -24,7 +24,6 @@ class RowKeys {
     Field(Batches batches, std::string_view name)
         : batches_(batches), name_(name), columns_(batches.size()) {}
 
-    const std::string& name() const { return name_; }
     event::ValueView value(const RowRef& row);
     // 0 for null.
     std::uint64_t hash(const RowRef& row);
