@@ -569,7 +569,7 @@ TEST(DeleteSteps, ADamagedSegmentOrFilterStopsTheDeleteAndSaysWhy) {
   EXPECT_THAT(delete_note(*node.metadata->state(), "invalid").problem, HasSubstr("only search"));
   node.disk.set_contents("data/objects/" + key, intact);
   node.expect_erased();
-  EXPECT_EQ(node.entry("invalid").phase, Phase::kRewriting);
+  EXPECT_EQ(node.entry("invalid").phase, Phase::kHidden);
 }
 
 TEST(DeleteSteps, AStopInTheMiddleLosesNoEvent) {
