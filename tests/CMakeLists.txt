@@ -10,6 +10,7 @@ lynxdb_compile_as(test_support test)
 
 lynxdb_test(query_script_test END_TO_END
   SOURCES query/script_test.cc query/script.cc query/coverage_test.cc query/traits_test.cc
+          query/compare_test.cc
   LIBS    test_support)
 target_compile_definitions(query_script_test PRIVATE
   LYNXDB_QUERY_SCRIPTS="${LYNXDB_CHECKOUT}/tests/query")

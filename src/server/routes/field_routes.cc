@@ -258,7 +258,6 @@ Result<Response> list_fields(queries::QueryContext& context, const Question& que
 }
 
 // --- The values of one field
-// -----------------------------------------------------------------------
 
 // The most frequent values seen, and sums over all.
 struct ValueCounts {

@@ -125,7 +125,6 @@ Result<> share_cut(Rereading& parts, std::size_t place, const TimeShift& shift) 
   Rereading probe = parts;
   probe.before.commands.resize(place + 1);
   probe.before.commands.push_back({spl2::EvalCommand{{{"_key", cut->args[2], cut->span}}}, "eval"});
-  probe.before.needed = FieldSet::everything();
   std::set<std::string> kept;
   bool is_any_cut = false;
   const std::vector<OpenPipeline> periods = TRY(both_times(probe, shift));
