@@ -210,7 +210,7 @@ class Compiler {
       case ExprKind::kIsNull:
         return make_is_null(std::move(args[0]), expr.negated);
       case ExprKind::kRegex:
-        return placed(make_regex_match(std::move(args[0]), std::move(args[1]), expr.negated),
+        return placed(make_regex_match(args[0], args[1], expr.negated, expr.rules),
                       expr.args[1]->span);
       case ExprKind::kLiteral:
       case ExprKind::kField:

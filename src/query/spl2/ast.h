@@ -331,10 +331,11 @@ struct TopCommand {
 };
 struct RexCommand {
   std::string field = "_raw";
-  std::string regex;
-  std::vector<std::string> groups;
+  std::string regex{};
+  std::vector<std::string> groups{};
   std::uint64_t max_match = 1;
-  Span regex_span;
+  Span regex_span{};
+  StoredRules rules{};
 };
 struct FillnullCommand {
   Literal value = std::int64_t{0};
@@ -454,8 +455,9 @@ struct XyseriesCommand {
 struct RegexCommand {
   std::string field = "_raw";
   bool negated = false;
-  std::string regex;
-  Span regex_span;
+  std::string regex{};
+  Span regex_span{};
+  StoredRules rules{};
 };
 struct ReverseCommand {};
 struct UnrollCommand {

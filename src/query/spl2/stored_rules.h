@@ -53,6 +53,8 @@ class StoredRules {
   constexpr bool decodes_escapes() const { return from_level_11(); }
   // A word or TERM() may begin after a terminal's escape sequence.
   constexpr bool breaks_at_colours() const { return from_level_11(); }
+  // `[\W]` matches no letter. Otherwise, it matches those beyond ASCII.
+  constexpr bool brackets_know_letters() const { return from_level_11(); }
 
  private:
   constexpr bool from_level_9() const { return level_ >= base::FeatureLevel::kLevel9; }

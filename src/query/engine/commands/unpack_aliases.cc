@@ -115,9 +115,7 @@ bool parse_format_call(spl2::Context& context, std::string_view word,
   if (!read_unpack_modifiers(context, "parse", command)) return false;
   if (word != "regex")
     return append_checked_unpack(context, cursor.span_from(start), std::move(command), commands);
-  spl2::RexCommand rex;
-  rex.regex = text->text;
-  rex.regex_span = text->span;
+  spl2::RexCommand rex{.regex = text->text, .regex_span = text->span, .rules = context.rules()};
   return add_regex_parse(context, std::move(rex), command, commands);
 }
 

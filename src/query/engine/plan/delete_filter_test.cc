@@ -13,7 +13,7 @@ namespace {
 std::string deleted_events(const std::string& filter, base::FeatureLevel level) {
   event::EventBatch rows = testing::batch_of_json(
       {R"({"n":"a","_error":"x","_service":"shop","_message":"m","ip":"10.0.0.1",)"
-       R"("seq":"15295287788888597037"})",
+       R"("seq":"15295287788888597037","who":"José"})",
        R"({"n":"b","service":"shop","status":503,"msg":"m","ip":"::ffff:10.0.0.2"})"});
   const ScanRequest request = plan_delete_filter(filter, level, 0).value();
   for (const ScanFilter& each : request.filters) rows = each.keep->apply(rows).value();
@@ -35,6 +35,17 @@ TEST(DeleteFilter, RoundsWideIntegersBeforeLevel11) {
   for (const char* filter :
        {"| search seq>15295287788888597036", "| where seq > 15295287788888597036",
         R"(| where seq > "15295287788888597036")"}) {
+    EXPECT_EQ(deleted_events(filter, base::FeatureLevel::kLevel10), "") << filter;
+    EXPECT_EQ(deleted_events(filter, base::FeatureLevel::kLevel11), "a") << filter;
+  }
+}
+
+TEST(DeleteFilter, TakesLettersForNonWordsInBracketsBeforeLevel11) {
+  for (const char* filter : {R"(| regex who="^[^\\W]+$")", R"(| search who=~"^[^\\W]+$")",
+                             R"(| where who =~ "^[^\\W]+$")", R"(| where match(who, "^[^\\W]+$"))",
+                             R"(| where match(who, if(n = "a", "^[^\\W]+$", "x")))",
+                             R"(| where replace(who, "[\\W]", "") = who)",
+                             R"(| where replace(who, if(n = "a", "[\\W]", "x"), "") = who)"}) {
     EXPECT_EQ(deleted_events(filter, base::FeatureLevel::kLevel10), "") << filter;
     EXPECT_EQ(deleted_events(filter, base::FeatureLevel::kLevel11), "a") << filter;
   }

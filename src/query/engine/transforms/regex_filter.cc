@@ -22,7 +22,7 @@ class RegexCondition final : public ScalarCondition {
 }  // namespace
 
 Result<TransformPtr> make_regex(const spl2::RegexCommand& command) {
-  const RegexCondition condition(TRY(Regex::compile(command.regex)));
+  const RegexCondition condition(TRY(Regex::compile(command.regex, false, command.rules)));
   return make_transform([command, condition](event::EventBatch batch) {
     RowMask passing(batch.rows(), true);
     keep_passing(*resolve_field(batch, command.field), condition, passing);

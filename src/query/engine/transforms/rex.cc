@@ -325,7 +325,7 @@ class RexTransform final : public Transform {
 }  // namespace
 
 Result<TransformPtr> make_rex(const spl2::RexCommand& command) {
-  RegexPtr regex = TRY(Regex::compile(command.regex));
+  RegexPtr regex = TRY(Regex::compile(command.regex, false, command.rules));
   if (regex->named_groups().empty()) {
     return Error{ErrorCode::kInvalidArgument, "rex: the pattern has no named group (?<name>...)",
                  "use regex or match() to filter"};

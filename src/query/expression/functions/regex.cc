@@ -25,25 +25,26 @@ Result<RegexPtr> constant_regex(const FunctionArguments& arguments, std::size_t 
                                 const FunctionContext& context) {
   const std::optional<Value> pattern = constant_argument(arguments, i);
   if (!pattern || pattern->is_null()) return RegexPtr();
-  return context.at_argument(i, Regex::compile(event::text(*pattern)));
+  return context.at_argument(i, Regex::compile(event::text(*pattern), false, context.rules));
 }
 
 // Patterns that vary by row: each thread keeps its last one.
-RegexPtr computed_regex(ValueView value) {
-  thread_local std::optional<std::string> last_pattern;
+RegexPtr computed_regex(ValueView value, spl2::StoredRules rules) {
+  thread_local std::optional<std::pair<std::string, bool>> last_key;
   thread_local RegexPtr last;
   std::string scratch;
-  if (const std::string_view pattern = text_of(value, scratch); pattern != last_pattern) {
-    last = regex_or_null(last_pattern.emplace(pattern));
+  if (const std::pair key(text_of(value, scratch), rules.brackets_know_letters());
+      key != last_key) {
+    last = regex_or_null(last_key.emplace(key).first, rules);
     // The thread may outlive a query that was stopped.
-    if (last == nullptr && !current_cancellation().check()) last_pattern.reset();
+    if (last == nullptr && !current_cancellation().check()) last_key.reset();
   }
   return last;
 }
 
 Result<ExpressionPtr> build_match(FunctionArguments arguments, const FunctionContext& context) {
   return context.at_argument(1, make_regex_match(std::move(arguments[0]), std::move(arguments[1]),
-                                                 /*negated=*/false));
+                                                 /*negated=*/false, context.rules));
 }
 
 void replace_in(const RegexReplacement& replacement, ValueView value, ColumnBuilder& out) {
@@ -67,8 +68,8 @@ Result<ExpressionPtr> build_replace(FunctionArguments arguments, const FunctionC
       replace_in(*replacement, values[0], out);
     };
   } else {
-    function.row = [literal](RowValues values, ColumnBuilder& out) {
-      const RegexPtr regex = literal != nullptr ? literal : computed_regex(values[1]);
+    function.row = [literal, rules = context.rules](RowValues values, ColumnBuilder& out) {
+      const RegexPtr regex = literal != nullptr ? literal : computed_regex(values[1], rules);
       if (regex == nullptr) return out.append_null();
       replace_in(RegexReplacement(regex, event::text(values[2])), values[0], out);
     };
@@ -87,8 +88,8 @@ ValueView find_element(const Regex& regex, ValueView list) {
 
 Result<ExpressionPtr> build_mvfind(FunctionArguments arguments, const FunctionContext& context) {
   const RegexPtr literal = TRY(constant_regex(arguments, 1, context));
-  const auto row = [literal](RowValues values, ColumnBuilder& out) {
-    const RegexPtr regex = literal != nullptr ? literal : computed_regex(values[1]);
+  const auto row = [literal, rules = context.rules](RowValues values, ColumnBuilder& out) {
+    const RegexPtr regex = literal != nullptr ? literal : computed_regex(values[1], rules);
     out.append(regex != nullptr ? find_element(*regex, values[0]) : ValueView());
   };
   return make_call(std::move(arguments), {.row = row, .lists = ListMode::kWhole});
@@ -131,11 +132,11 @@ Result<ExpressionPtr> build_sed(FunctionArguments arguments, const FunctionConte
   auto steps = std::make_shared<std::vector<CompiledSedStep>>();
   std::vector<spl2::SedStep> parsed =
       TRY(context.at_argument(1, spl2::parse_sed_script(event::text(*script))));
-  for (spl2::SedStep& step : parsed) {
+  for (const spl2::SedStep& step : parsed) {
     CompiledSedStep& compiled = steps->emplace_back();
-    compiled.step = std::move(step);
-    if (compiled.step.regex.empty()) continue;
-    compiled.regex = TRY(context.at_argument(1, Regex::compile(compiled.step.regex)));
+    compiled.step = step;
+    if (step.regex.empty()) continue;
+    compiled.regex = TRY(context.at_argument(1, Regex::compile(step.regex, false, context.rules)));
     compiled.replacement.emplace(compiled.regex, compiled.step.replacement);
   }
   const auto row = [steps](RowValues values, ColumnBuilder& out) {

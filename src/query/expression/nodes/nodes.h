@@ -59,6 +59,7 @@ ExpressionPtr make_between(std::vector<ExpressionPtr> args, bool negated, std::i
 ExpressionPtr make_like(ExpressionPtr value, ExpressionPtr pattern, bool ignore_case, bool negated,
                         spl2::StoredRules rules);
 // Error: kInvalidArgument for a literal pattern that is no regex.
-Result<ExpressionPtr> make_regex_match(ExpressionPtr value, ExpressionPtr pattern, bool negated);
+Result<ExpressionPtr> make_regex_match(ExpressionPtr value, ExpressionPtr pattern, bool negated,
+                                       spl2::StoredRules rules);
 
 }  // namespace lynxdb::query

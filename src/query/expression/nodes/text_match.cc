@@ -99,10 +99,12 @@ ExpressionPtr make_like(ExpressionPtr value, ExpressionPtr pattern, bool ignore_
                     negated);
 }
 
-Result<ExpressionPtr> make_regex_match(ExpressionPtr value, ExpressionPtr pattern, bool negated) {
+Result<ExpressionPtr> make_regex_match(ExpressionPtr value, ExpressionPtr pattern, bool negated,
+                                       spl2::StoredRules rules) {
+  const auto compile = [=](std::string_view text) { return regex_or_null(text, rules); };
   const std::optional<std::string> text = pattern_text(*pattern);
-  const RegexPtr literal = text ? TRY(Regex::compile(*text)) : nullptr;
-  return make_match(std::move(value), std::move(pattern), literal, regex_or_null, negated);
+  const RegexPtr literal = text ? TRY(Regex::compile(*text, false, rules)) : nullptr;
+  return make_match(std::move(value), std::move(pattern), literal, compile, negated);
 }
 
 }  // namespace lynxdb::query

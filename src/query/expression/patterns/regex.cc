@@ -40,11 +40,11 @@ Error unsupported(std::string_view construct) {
 }
 
 // The pattern for RE2: `(?<n>` as `(?P<n>`, and \w and \W as classes with the members `words`, if
-// there are any. Other escapes and \Q...\E are left alone.
-Result<std::string> to_re2_syntax(std::string_view pattern, std::string_view words = {}) {
+// there are any; `others` as in with_word_members(). Other escapes and \Q...\E are left alone.
+Result<std::string> to_re2_syntax(std::string_view pattern, std::string_view words = {},
+                                  std::string others = {}) {
   std::string out;
   out.reserve(pattern.size() + 8);
-  std::string others;
   std::size_t i = 0;
   while (i < pattern.size()) {
     const std::string_view rest = pattern.substr(i);
@@ -109,7 +109,8 @@ struct Regex::WordEngine {
 Regex::Regex() = default;
 Regex::~Regex() = default;
 
-Result<RegexPtr> Regex::compile(std::string_view pattern, bool ascii_words) {
+Result<RegexPtr> Regex::compile(std::string_view pattern, bool ascii_words,
+                                spl2::StoredRules rules) {
   TRY(current_cancellation().check());
   const std::string translated = TRY(to_re2_syntax(pattern));
 
@@ -123,7 +124,8 @@ Result<RegexPtr> Regex::compile(std::string_view pattern, bool ascii_words) {
     std::string members(kWordCharacters);
     if (classes > kWordClassesMax)
       members = TRY(choose_stand_ins(translated, classes, words.stand_ins));
-    words.pattern = TRY(to_re2_syntax(pattern, members));
+    words.pattern =
+        TRY(to_re2_syntax(pattern, members, rules.brackets_know_letters() ? "" : "\\W"));
     words.options.unicode_word_classes = std::min(classes, kWordClassesMax);
     // Its size is hard to predict, and a mask could not report a failure later.
     if (classes > kWordClassesMax && !words.get()) return words.engine.error();
@@ -203,8 +205,8 @@ std::size_t Regex::after(std::string_view text, std::string_view match) {
   return match.empty() ? base::next_character(text, end) : end;
 }
 
-RegexPtr regex_or_null(std::string_view pattern) {
-  Result<RegexPtr> compiled = Regex::compile(pattern);
+RegexPtr regex_or_null(std::string_view pattern, spl2::StoredRules rules) {
+  Result<RegexPtr> compiled = Regex::compile(pattern, false, rules);
   return compiled ? *std::move(compiled) : nullptr;
 }
 

@@ -16,6 +16,7 @@
 #include "platform/base/result.h"
 #include "platform/base/text_search.h"
 #include "query/expression/patterns/regex_direct.h"
+#include "query/spl2/stored_rules.h"
 
 namespace lynxdb::query {
 
@@ -24,8 +25,7 @@ class Regex;
 using RegexPtr = std::shared_ptr<const Regex>;
 
 // Immutable, thread-safe. Matches are unanchored and case-sensitive unless the pattern says `^`,
-// `$`,
-// `(?i)`. Bytes that are not UTF-8 never fit `.` but do not stop a match elsewhere.
+// `$`, `(?i)`. Bytes that are not UTF-8 never fit `.` but do not stop a match elsewhere.
 class Regex {
  public:
   struct NamedGroup {
@@ -42,7 +42,8 @@ class Regex {
   // `ascii_words`: \w is [0-9A-Za-z_], as in RE2 and LogQL.
   // Error: kInvalidArgument, "invalid regex: missing closing )" and the like; or that of the
   // thread's query, if it must stop.
-  static Result<RegexPtr> compile(std::string_view pattern, bool ascii_words = false);
+  static Result<RegexPtr> compile(std::string_view pattern, bool ascii_words = false,
+                                  spl2::StoredRules rules = {});
   ~Regex();
   Regex(const Regex&) = delete;
   Regex& operator=(const Regex&) = delete;
@@ -86,7 +87,7 @@ class Regex {
 };
 
 // For patterns that are computed row by row: null if it does not compile.
-RegexPtr regex_or_null(std::string_view pattern);
+RegexPtr regex_or_null(std::string_view pattern, spl2::StoredRules rules);
 
 // What `replace` puts in place of a match: text with `$1`, `\1`, `${name}`, `${1}`; `$$` and `\\`
 // give the character itself. Immutable, thread-safe.

@@ -6,7 +6,6 @@
 #include <map>
 #include <set>
 
-#include "platform/base/mutex.h"
 #include "platform/base/utf8.h"
 #include "platform/base/utf8_encoding.h"
 #include "query/execution/interrupted.h"
@@ -85,24 +84,17 @@ Result<std::string> complement_of(std::string_view words) {
   return others;
 }
 
-Result<std::string> non_word_members(std::string_view words) {
-  if (words != kWordCharacters) return complement_of(words);
-  static base::Mutex mutex;
-  static std::string known;
-  const base::MutexLock lock(mutex);
-  if (known.empty()) known = TRY(complement_of(words));
-  return known;
-}
-
 }  // namespace
 
 Result<std::string> with_word_members(std::string_view brackets, std::string_view words,
                                       std::string& others) {
+  thread_local std::string usual;  // Finding them visits every character of Unicode.
+  std::string& members = others.empty() && words == kWordCharacters ? usual : others;
   std::string out;
   for (std::size_t i = 0; i < brackets.size();) {
     const std::string_view piece = brackets.substr(i, brackets[i] == '\\' ? 2 : 1);
-    if (piece == "\\W" && others.empty()) others = TRY(non_word_members(words));
-    out += piece == "\\w" ? words : piece == "\\W" ? std::string_view(others) : piece;
+    if (piece == "\\W" && members.empty()) members = TRY(complement_of(words));
+    out += piece == "\\w" ? words : piece == "\\W" ? std::string_view(members) : piece;
     i += piece.size();
   }
   return out;

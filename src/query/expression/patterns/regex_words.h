@@ -15,8 +15,8 @@ namespace lynxdb::query {
 // `[\w-.]` has a minus.
 inline constexpr std::string_view kWordCharacters = "_\\pL\\pM\\pN";
 
-// A `[...]` class with `words` for \w and `others` for \W. If `others` is needed and empty, it is
-// set to all that is not in `words`.
+// A `[...]` class with `words` for \w and `others` for \W. An empty `others` stands for all that
+// is not in `words`, and may be filled in for the next call.
 Result<std::string> with_word_members(std::string_view brackets, std::string_view words,
                                       std::string& others);
 

@@ -218,7 +218,7 @@ bool parse_fields_command(Context& context, std::string_view word, std::vector<C
 }
 
 bool parse_rex_command(Context& context, std::string_view, std::vector<Command>& commands) {
-  RexCommand command;
+  RexCommand command{.rules = context.rules()};
   while (!context.at_command_end()) {
     if (at_option(context)) {
       if (!parse_option(context, "rex",

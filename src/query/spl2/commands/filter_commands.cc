@@ -66,7 +66,7 @@ bool parse_where_command(Context& context, std::string_view, std::vector<Command
 // regex "RE", regex f="RE", regex f!="RE".
 bool parse_regex_command(Context& context, std::string_view, std::vector<Command>& commands) {
   Cursor& cursor = context.cursor;
-  RegexCommand command;
+  RegexCommand command{.rules = context.rules()};
   if (!cursor.at_quote()) {
     std::optional<FieldName> field = parse_field_name(context, false);
     if (!field) return false;

@@ -21,7 +21,7 @@ bool add_tokenized(Context& context, Rewriter& out, const std::string& name,
   const std::string regex = with_first_group_named(
       context.splunk() ? pcre_as_re2(tokenizer.text) : tokenizer.text, kTokens);
   if (!check_regex(context, regex, tokenizer.span)) return false;
-  out.add("rex", RexCommand{name, regex, {kTokens}, 0, tokenizer.span});
+  out.add("rex", RexCommand{name, regex, {kTokens}, 0, tokenizer.span, context.rules()});
   out.eval(name, out.call("coalesce", {out.field(kTokens), out.field(name)}));
   out.remove({kTokens});
   return true;
