@@ -69,8 +69,9 @@ std::optional<Match> Finder::Notes::first_match(std::size_t from) const {
   return found == matches->end() ? std::nullopt : std::optional(*found);
 }
 
-Result<FinderPtr> make_regex_finder(const std::string& pattern, std::string_view hint) {
-  query::RegexPtr regex = TRY(query::Regex::compile(pattern));
+Result<FinderPtr> make_regex_finder(const std::string& pattern, std::string_view hint,
+                                    spl2::StoredRules rules) {
+  query::RegexPtr regex = TRY(query::Regex::compile(pattern, false, rules));
   std::size_t group = 0;
   for (const query::Regex::NamedGroup& named : regex->named_groups())
     if (named.name == "secret") group = named.index;
@@ -79,7 +80,8 @@ Result<FinderPtr> make_regex_finder(const std::string& pattern, std::string_view
                  "write the others as (?:...)"};
   const std::string relaxed = without_boundaries(pattern);
   query::RegexPtr prefilter = relaxed == pattern ? regex : nullptr;
-  if (prefilter == nullptr && !relaxed.empty()) prefilter = TRY(query::Regex::compile(relaxed));
+  if (prefilter == nullptr && !relaxed.empty())
+    prefilter = TRY(query::Regex::compile(relaxed, false, rules));
   const std::string literal = hint.empty() ? query::required_literal(pattern) : std::string(hint);
   const bool fits_numbers = literal.find_first_not_of("0123456789.+-e") == std::string::npos;
   const Finder::Traits traits{.uses_context = group != 0 || relaxed != pattern,

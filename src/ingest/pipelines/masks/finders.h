@@ -11,6 +11,7 @@
 
 #include "platform/base/result.h"
 #include "query/expression/patterns/regex.h"
+#include "query/spl2/stored_rules.h"
 
 namespace lynxdb::pipelines {
 
@@ -70,7 +71,8 @@ using Finders = std::vector<FinderPtr>;
 
 // The secret is the group named `secret`, or else the whole match. `hint`, unless empty, is in
 // every match, ignoring case. Errors: kInvalidArgument.
-Result<FinderPtr> make_regex_finder(const std::string& pattern, std::string_view hint = {});
+Result<FinderPtr> make_regex_finder(const std::string& pattern, std::string_view hint = {},
+                                    spl2::StoredRules rules = {});
 
 // Find copies of known secrets, none of which is empty: a short one only as a whole word.
 Finders make_copy_finders(std::vector<std::string> secrets);

@@ -280,6 +280,11 @@ Result<Finders> finders_of(const MaskSpec& spec) {
   if (!spec.preset.empty() && !spec.pattern.empty())
     return invalid_mask("a mask has both `preset` and `pattern`", "use two steps");
   if (!spec.preset.empty()) return preset_finders(spec.preset);
+  // `[a-z\W]+` must not stop at a letter that it used to mask, so both meanings count.
+  constexpr spl2::StoredRules kOlder(base::FeatureLevel::kLevel10);
+  if (spec.pattern.contains('[') && spec.pattern.contains("\\W"))
+    return Finders{TRY(make_regex_finder(spec.pattern)),
+                   TRY(make_regex_finder(spec.pattern, {}, kOlder))};
   if (!spec.pattern.empty()) return Finders{TRY(make_regex_finder(spec.pattern))};
   if (spec.fields.empty())
     return invalid_mask("a mask needs `preset`, `pattern` or `field`",

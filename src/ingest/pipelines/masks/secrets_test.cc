@@ -154,6 +154,13 @@ TEST(MaskSecrets, ColoursHideNothingAndStay) {
   expect_marked_parts_masked({.pattern = R"(\x1b\[\d+m)"}, {"a«\x1b[32m»b"});
 }
 
+TEST(MaskSecrets, NonWordsInBracketsStopAtNoLetter) {
+  expect_marked_parts_masked({.pattern = R"(pw=(?<secret>[a-z\W]+))"},
+                             {"pw=«secrète!»7", "pw=«plain»7", R"({"m":"pw=«été»"})"});
+  expect_marked_parts_masked({.pattern = R"([\W_]key=(?<secret>\d+))"}, {"密钥key=«12345» sent"});
+  expect_marked_parts_masked({.pattern = R"(name=(?<secret>[^\W\d]+))"}, {"name=«José» left"});
+}
+
 TEST(MaskSecrets, FieldsAreFoundInEscapedText) {
   std::string crawled = "GET /?a=1&";
   for (int i = 0; i < 50; ++i) crawled += "amp;";
