@@ -155,6 +155,19 @@ TEST_F(Summaries, RolesSeeOnlyTheirOwn) {
   expect_summarized("| stats count by status", 0);
 }
 
+TEST_F(Summaries, AnswerForTheRoleOfATenant) {
+  using logql::stored_testing::stream_json;
+  add(logql::stored_testing::pushed({stream_json(R"({"job":"j","tenant":"a"})", "mine"),
+                                     stream_json(R"({"job":"j","tenant":"A"})", "other"),
+                                     stream_json(R"({"job":"j"})", "tenant=a")}));
+  grants_ = {{"tenant=a"}};
+  event::ScanCounters counters;
+  EXPECT_THAT(answer(flushed_, "| stats count by job", counters).rows,
+              ::testing::ElementsAre(::testing::HasSubstr("count=1 ")));
+  EXPECT_GT(counters.segments_summarized, 0U);
+  EXPECT_EQ(counters.rows_read, 0U);
+}
+
 TEST_F(Summaries, AnswerLogqlWindowsOfWholeMinutes) {
   for (const char* text :
        {R"(sum by (detected_level) (count_over_time({pod=~"p[01]"} |= "" | drop __error__ [5m])))",

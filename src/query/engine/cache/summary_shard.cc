@@ -14,6 +14,7 @@
 #include "query/engine/plan/scan_filters.h"
 #include "query/engine/stages/timechart_span.h"
 #include "query/expression/buckets/time_bucket.h"
+#include "query/expression/nodes/computed_fields.h"
 #include "query/expression/nodes/level.h"
 #include "query/spl2/descriptor.h"
 #include "query/spl2/traits.h"
@@ -278,7 +279,9 @@ std::optional<SummaryShard> summary_shard(const ScanRequest& scan, std::int64_t 
   if (sampling)
     summary.fields.insert(sampling->reads.names().begin(), sampling->reads.names().end());
   summary.fields.erase(std::string(event::kTime));
-  if (!sampling && std::ranges::any_of(summary.fields, event::is_label_request))
+  // A summary has enough of the attached names for a role's condition on the tenant.
+  const int answered = summary.fields.contains(std::string(kTenantUnattached)) ? 1 : 0;
+  if (!sampling && std::ranges::count_if(summary.fields, event::is_label_request) > answered)
     return std::nullopt;
   note_level_fields(std::move(before), summary);
   return summary;
