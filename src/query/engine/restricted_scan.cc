@@ -167,9 +167,7 @@ std::string search_of_all(std::span<const ScanGrant> grants) {
   std::set<std::string> searches;
   for (const ScanGrant& grant : grants) searches.insert(grant.search);
   if (searches.size() == 1 || searches.begin()->empty()) return *searches.begin();
-  std::string all;
-  for (const std::string& search : searches) all += (all.empty() ? "(" : " OR (") + search + ")";
-  return all;
+  return fmt::format("({})", fmt::join(searches, ") OR ("));
 }
 
 // True if the field was not requested yet.
@@ -369,7 +367,7 @@ void request_first_names(std::span<const CompiledGrant> grants, ScanRequest& req
     if (!grant.hidden.has_first_names()) continue;
     for (const std::string& field : std::vector(request.fields)) {
       // Which columns these bring is not known yet.
-      if ((event::is_label_request(field) || event::is_spelling_request(field)) &&
+      if (event::is_label_request(field) &&
           grant.hidden.effect_on(field) != HiddenFields::Effect::kNone)
         request.all_fields = true;
       for (const std::string& name : grant.hidden.first_names(field)) {

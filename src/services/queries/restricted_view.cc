@@ -24,10 +24,6 @@ std::string exact_names_regex(std::span<const std::string> patterns) {
   return spl2_string("(?s)\\A(?:" + choices + ")\\z");
 }
 
-std::string source_filter(std::span<const std::string> patterns) {
-  return "| where match(_source, " + exact_names_regex(patterns) + ")";
-}
-
 // What the caller's roles show of these indexes, each of which it may read. One role that covers
 // them all gives just its own `where`, so that the scan is the same as with a typed filter.
 std::vector<query::ScanGrant> scan_grants(const auth::Rights& rights,
@@ -107,8 +103,9 @@ class RestrictedView final : public QueryView {
         return query::open_restricted(scan_grants(caller_.rights(), allowed), request,
                                       execution.now_ns, open);
       if (caller_.sources().empty()) return open(request);
-      return query::open_filtered(source_filter(caller_.sources()), std::string(event::kSource),
-                                  request, open);
+      return query::open_filtered(
+          "| where match(_source, " + exact_names_regex(caller_.sources()) + ")",
+          std::string(event::kSource), request, open);
     };
     query::SourcePtr source = TRY(open_visible());
     return query::SourcePtr(std::make_shared<VisibleFieldsSource>(std::move(source)));

@@ -73,8 +73,8 @@ class LogReader {
     const auto own = base::trim(std::string_view(fields_).substr(tag_fields_.size()), ",");
     of_tags_.copy_overridden(own, event::kOverriddenTags, {records_.line_bytes_max()}, displaced);
     // Named after their fields, so that what hides or removes those finds them.
-    labels_.append_others("host", host, "ddtags.host", displaced);
-    labels_.append_others("source", ddsource, "ddtags.ddsource", displaced);
+    tags_.append_others("host", host, "ddtags.host", displaced);
+    tags_.append_others("source", ddsource, "ddtags.ddsource", displaced);
     ingest::Record record{.time_ns = log.time_ns ? log.time_ns : shared_.time_ns,
                           .message = *log.message,
                           .host = host,
@@ -95,7 +95,6 @@ class LogReader {
     tags_ = {};
     tags_.add(ddtags);
     tags_.add(shared_tags_);
-    labels_ = tags_.labels();
     tag_fields_.clear();
     tags_.append_fields(tag_fields_);
     of_tags_.assign(tag_fields_);
@@ -144,7 +143,7 @@ class LogReader {
   Tags shared_tags_;
   // Of the last log: the next one mostly has the same.
   std::string_view ddtags_;
-  Tags tags_, labels_;
+  Tags tags_;
   std::string tag_fields_;
   SharedMembers of_tags_;
   event::Arena arena_;  // Texts without their escapes: about as much as the body.

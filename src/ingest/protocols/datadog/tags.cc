@@ -38,12 +38,6 @@ Tags Tags::distinct() const {
   return kept;
 }
 
-Tags Tags::labels() const {
-  Tags kept = *this;
-  std::erase_if(kept.tags_, [](const Tag& tag) { return !is_label(tag.name); });
-  return kept.distinct();
-}
-
 std::string_view Tags::find(std::string_view name) const {
   const auto found = std::ranges::find(tags_, name, &Tag::name);
   return found == tags_.end() ? std::string_view() : found->value;
@@ -76,10 +70,10 @@ void Tags::append_fields(std::string& members) const {
 
 void Tags::append_others(std::string_view name, std::string_view kept, std::string_view copy,
                          std::string& members) const {
-  std::vector<Tag> others;
+  Tags others;
   for (const Tag& tag : tags_)
-    if (tag.name == name && tag.value != kept && !tag.value.empty()) others.push_back(tag);
-  if (!others.empty()) append_field(copy, others, members);
+    if (tag.name == name && tag.value != kept && !tag.value.empty()) others.tags_.push_back(tag);
+  if (!others.tags_.empty()) append_field(copy, others.distinct().tags_, members);
 }
 
 }  // namespace lynxdb::protocols::datadog

@@ -15,7 +15,6 @@ class Tags {
   void add(std::string_view list);
   void add(const Tags& others);
   Tags distinct() const;  // Without repeats.
-  Tags labels() const;    // `host` and `source`, without repeats.
 
   // The first value of that name, or "".
   std::string_view find(std::string_view name) const;
