@@ -46,20 +46,6 @@ bool is_built_in(std::string_view field) {
   return std::ranges::contains(event::kBuiltInNames, field) || field == event::kAttachedNames;
 }
 
-std::vector<std::string_view> originals_of(std::string_view copy) {
-  constexpr std::string_view kSuffix = "_extracted";
-  std::vector<std::string_view> originals;
-  for (const std::string_view prefix :
-       {"otel.resource.", "otel.scope.attributes.", "ddtags.", "line."})
-    if (copy.starts_with(prefix)) originals.push_back(copy.substr(prefix.size()));
-  if (copy == "label.tenant") originals.push_back(copy.substr(copy.find('.') + 1));
-  while (copy.ends_with(kSuffix)) {
-    copy.remove_suffix(kSuffix.size());
-    originals.push_back(copy);
-  }
-  return originals;
-}
-
 void set_rows(event::EventBatch& batch, std::string_view field, std::span<const std::uint32_t> rows,
               const ColumnPtr& values) {
   if (rows.empty()) return;

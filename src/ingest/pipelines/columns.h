@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <span>
 #include <string_view>
-#include <vector>
 
 #include "data/event/event_batch.h"
 #include "query/engine/transforms/row_mask.h"
@@ -13,10 +12,6 @@ namespace lynxdb::pipelines {
 
 // `_time`, `_raw`, `_id`, `_index`, `_source`, `_sourcetype`, `host` and the attached names.
 bool is_built_in(std::string_view field);
-
-// The fields whose overridden value ingest would keep under this name, as parts of it: `card` for
-// `otel.resource.card` and for `card_extracted`. HiddenFields must know the same names.
-std::vector<std::string_view> originals_of(std::string_view copy);
 
 // Gives rows[i] (ascending) the value values[i].
 void set_rows(event::EventBatch& batch, std::string_view field, std::span<const std::uint32_t> rows,

@@ -8,6 +8,9 @@
 
 #include "data/event/attached_fields.h"
 #include "data/event/batch_codec.h"
+#include "data/event/parse/copied_names.h"
+#include "data/event/parse/field_edits.h"
+#include "data/event/stream_marks.h"
 #include "ingest/pipelines/columns.h"
 #include "ingest/pipelines/condition.h"
 #include "ingest/pipelines/lookup_scope.h"
@@ -69,73 +72,38 @@ void adopt_field(const event::Field& field, std::span<const std::uint32_t> rows,
   set_rows(batch, name, rows, is_built_in(name) ? as_texts(field.column) : field.column);
 }
 
-// Copies of overridden values must not outlive what commands do to their field.
-class OverriddenCopies {
- public:
-  // A field that was overridden with null gets a column, so that its removal shows.
-  explicit OverriddenCopies(EventBatch& input) {
-    const ColumnPtr* const names = input.find(event::kAttachedNames);
-    if (names == nullptr) return;
-    for (const event::Field& field : input.fields())
-      for (const std::string_view original : originals_of(field.name))
-        copies_.push_back({field.name, std::string(original),
-                           static_cast<std::size_t>(original.data() - field.name.data())});
-    if (copies_.empty()) return;
-    attached_.emplace(**names);
-    for (const Copy& copy : copies_)
-      if (input.find(copy.original) == nullptr && !event::alias_target(copy.original) &&
-          std::ranges::contains(attached_->names(), copy.name))
-        input.set(copy.original, event::Column::nulls(input.rows()));
-  }
-
-  // Removes them where their field was removed or changed, and renames them with it.
-  void follow(const EventBatch& input, const EventBatch& output,
-              std::span<const std::uint32_t> rows, EventBatch& batch) const {
-    // Written last, because two fields may swap names.
-    std::vector<std::tuple<std::string, std::vector<std::uint32_t>, ColumnPtr>> moved;
-    for (const Copy& copy : copies_) {
-      const ColumnPtr* const before = input.find(copy.original);
-      const ColumnPtr* const after = output.find(copy.original);
-      if (before == nullptr || (after != nullptr && *after == *before)) continue;
-      const ColumnPtr& values = *input.find(copy.name);
-      const ColumnPtr* const left = output.find(copy.name);
-      std::vector<std::uint32_t> stale;
-      std::vector<std::uint32_t> targets;
-      for (std::uint32_t i = 0; i < rows.size(); ++i) {
-        // In an event that no shipper added to, such a name is the application's own.
-        const bool is_copy = attached_->is_attached(copy.name, i) ||
-                             (!attached_->of(i).empty() && !(*before)->is_null(i));
-        if (!is_copy || values->is_null(i) || is_kept(**before, after, i) ||
-            !is_kept(*values, left, i))
-          continue;
-        stale.push_back(i);
-        targets.push_back(rows[i]);
-      }
-      set_rows(batch, copy.name, targets, event::Column::nulls(targets.size()));
-      const auto renamed = std::ranges::find(output.fields(), *before, &event::Field::column);
-      if (renamed == output.fields().end()) continue;
-      const std::string name =
-          std::string(copy.name).replace(copy.original_at, copy.original.size(), renamed->name);
-      if (std::ranges::contains(originals_of(name), renamed->name))
-        moved.emplace_back(name, std::move(targets), event::take(values, stale));
-    }
-    for (const auto& [name, targets, values] : moved) set_rows(batch, name, targets, values);
-  }
-
- private:
-  struct Copy {
-    std::string name;
-    std::string original;
-    std::size_t original_at;  // In `name`.
-  };
-
-  static bool is_kept(const event::Column& before, const ColumnPtr* after, std::size_t row) {
-    return after != nullptr && before.view(row).to_value() == (*after)->view(row).to_value();
-  }
-
-  std::vector<Copy> copies_;
-  std::optional<event::AttachedFields> attached_;
+// The rows in which the field `name` holds an overridden value of the field `original`.
+struct Copy {
+  std::string name, original;
+  std::size_t original_at;  // In `name`.
+  RowMask rows;
 };
+
+// Applications have names such as `line.number` and `text_extracted` too, so their origin counts.
+std::vector<Copy> copies_in(const EventBatch& batch, const Work& work) {
+  std::vector<Copy> copies;
+  const event::Column* const names = batch.column(event::kAttachedNames);
+  if (names == nullptr) return copies;
+  std::optional<event::AttachedFields> attached;
+  const std::string of_loki{event::kMarkBegin, static_cast<char>(event::Mark::kClasses)};
+  for (const event::Field& field : batch.fields())
+    for (const std::string_view original : event::originals_of(field.name)) {
+      if (!attached) attached.emplace(*names);
+      const std::string_view prefix(field.name.data(), original.data());
+      RowMask rows(batch.rows(), true);
+      rows.filter([&](std::size_t row) {
+        if (field.column->is_null(row)) return false;
+        if (work.renamed_copies.contains(field.name)) return true;
+        const bool is_attached = attached->is_attached(field.name, row);
+        if (std::ranges::contains(event::kOverriddenPrefixes, prefix)) return is_attached;
+        if (!attached->is_attached(original, row)) return false;
+        if (prefix == event::kLinePrefix) return !is_attached;
+        return is_attached && names->view(row).as_string().contains(of_loki);
+      });
+      if (rows.any()) copies.push_back({field.name, std::string(original), prefix.size(), rows});
+    }
+  return copies;
+}
 
 // Whether the store can take the batch in the parts that were cut for it as it was received.
 bool fits_its_parts(const EventBatch& batch, std::size_t added_bytes, const Work& work) {
@@ -169,8 +137,7 @@ class RunStep final : public Step {
     const std::vector<std::uint32_t> rows =
         (takes_all ? RowMask(work.batch.rows(), true) : selected).selected();
     EventBatch input = takes_all ? work.batch : work.batch.take(rows);
-    const OverriddenCopies copies(input);
-    const Result<EventBatch> output = run(input);
+    const Result<EventBatch> output = run_with_copies(input, work);
     if (!output) return {.failed = selected, .why = run_failure_text(output.error())};
     EventBatch batch = work.batch;
     std::size_t added_bytes = 0;
@@ -183,7 +150,6 @@ class RunStep final : public Step {
     for (const event::Field& field : input.fields())
       if (!is_built_in(field.name) && output->find(field.name) == nullptr)
         set_rows(batch, field.name, rows, event::Column::nulls(rows.size()));
-    copies.follow(input, *output, rows, batch);
     if (!fits_its_parts(batch, added_bytes, work))
       return {.failed = selected, .why = "its result is too large to store"};
     work.batch = std::move(batch);
@@ -191,6 +157,53 @@ class RunStep final : public Step {
   }
 
  private:
+  // Removes, changes and renames the copies of overridden values as the commands do their fields.
+  Result<EventBatch> run_with_copies(EventBatch& input, Work& work) const {
+    std::vector<Copy> copies = copies_in(input, work);
+    // A field that was overridden with null gets a column, so that its removal shows.
+    for (const Copy& copy : copies)
+      if (input.find(copy.original) == nullptr && !event::alias_target(copy.original))
+        input.set(copy.original, event::Column::nulls(input.rows()));
+    const EventBatch output = TRY(run(input));
+    EventBatch result = output;
+    std::vector<std::tuple<std::string, std::vector<std::uint32_t>, ColumnPtr>> moved;
+    for (Copy& copy : copies) {
+      const ColumnPtr* const before = input.find(copy.original);
+      const event::Column* const after = output.column(copy.original);
+      // Commands that remove, list or change the copy itself have the last word.
+      if (before == nullptr || (after == nullptr && output.ordered())) continue;
+      const bool is_same = after == before->get();
+      if (is_same && !output.fields()[*output.index_of(copy.original)].named) continue;
+      const ColumnPtr& all = *input.find(copy.name);
+      copy.rows.filter(
+          [&](std::size_t i) { return have_same_text(all->view(i), output.cell(copy.name, i)); });
+      const std::vector<std::uint32_t> rows = copy.rows.selected();
+      const ColumnPtr values = event::take(all, rows);
+      EventBatch again;  // What the commands make of the copy's values in place of the field's.
+      if (after != nullptr && !rows.empty()) {
+        again = input.take(rows);
+        again.set(copy.original, values);
+        again = TRY(run(std::move(again)));
+      }
+      event::ColumnBuilder changed;
+      for (std::size_t i = 0; i < rows.size(); ++i) {
+        const event::ValueView made = again.cell(copy.original, i);
+        const bool repeats_field = have_same_text(made, output.cell(copy.original, rows[i]));
+        changed.append(repeats_field ? event::ValueView() : made);
+      }
+      set_rows(result, copy.name, rows, changed.finish());
+      const auto renamed = std::ranges::find(output.fields(), *before, &event::Field::column);
+      if (is_same || renamed == output.fields().end()) continue;
+      std::string& name = copy.name.replace(copy.original_at, copy.original.size(), renamed->name);
+      if (!std::ranges::contains(event::originals_of(name), renamed->name))
+        name = renamed->name + std::string(event::kOverriddenMetadataSuffix);
+      work.renamed_copies.insert(name);
+      moved.emplace_back(name, rows, values);  // Written last, because two fields may swap names.
+    }
+    for (const auto& [name, rows, values] : moved) set_rows(result, name, rows, values);
+    return result;
+  }
+
   Result<EventBatch> run(EventBatch batch) const {
     const std::size_t rows = batch.rows();
     query::SpillSpace no_disk("", 0);

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -45,6 +46,7 @@ struct Work {
   RowMask live;  // Not dropped.
   bool has_client_ids = false;
   std::vector<Failure> failures{};
+  std::set<std::string> renamed_copies{};  // Names that `run` gave to overridden values.
 };
 
 struct StepOutcome {

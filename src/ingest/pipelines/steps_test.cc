@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "data/event/stream_marks.h"
 #include "ingest/pipelines/preview.h"
 #include "ingest/pipelines/program.h"
 #include "platform/base/result_testing.h"
@@ -11,6 +12,7 @@ namespace lynxdb::pipelines {
 namespace {
 
 using enum StepSpec::Kind;
+using ::testing::UnorderedElementsAre;
 
 // For each event its outcome and the new values of the fields that changed.
 std::vector<std::string> changes_by(std::vector<Spec> specs, std::string lines) {
@@ -52,10 +54,16 @@ TEST(PipelineSteps, ChangeOnlyTheEventsThatTheySelect) {
   }
 }
 
-// The fields of each event that have a value with "v-" in it.
-std::vector<std::string> values_after(const std::vector<StepSpec>& steps, std::string lines) {
+// The values that begin with "v-" after the steps. Events have the mark of a Loki push if asked.
+std::vector<std::string> values_after(const std::vector<StepSpec>& steps, std::string lines,
+                                      bool is_pushed = false) {
   ingest::IngestBatch batch;
   batch.batch = parse_as_ingest(std::move(lines), {}, {})->front();
+  if (is_pushed) {
+    std::string names(batch.batch.column(event::kAttachedNames)->view(0).as_string());
+    event::append_mark(event::Mark::kClasses, "", names);
+    batch.batch.set(event::kAttachedNames, event::Column::constant(event::Value::string(names), 1));
+  }
   Program::compile({{.name = "p", .steps = steps}}, {}).value()->run(batch);
   std::vector<std::string> values;
   for (std::size_t row = 0; row < batch.batch.rows(); ++row)
@@ -65,25 +73,54 @@ std::vector<std::string> values_after(const std::vector<StepSpec>& steps, std::s
   return values;
 }
 
+std::vector<StepSpec> run_of(const char* commands) { return {{.kind = kRun, .text = commands}}; }
+
 TEST(PipelineSteps, LeaveNoCopyOfAFieldThatTheyRemoveReplaceOrMask) {
   const std::string lines =
-      R"({"event":"a","fields":{"pin":"v-1","otel.resource.pin":"v-2","ddtags.pin":"v-3",)"
+      R"({"event":"a pin=v-7","fields":{"pin":"v-1","otel.resource.pin":"v-2","ddtags.pin":"v-3",)"
       R"("otel.scope.attributes.pin":"v-4","pin_extracted":"v-5","pin_extracted_extracted":"v-6",)"
-      R"("line.pin":"v-7","env":"v-8","otel.resource.env":"v-9"}})";
+      R"("env":"v-8","otel.resource.env":"v-9"}})";
+  EXPECT_THAT(values_after(run_of("eval n=1"), lines), ::testing::Contains("line.pin=v-7"));
   const StepSpec rename{.kind = kRun, .text = "rename pin AS code"};
-  const std::vector<StepSpec> cases[] = {{{.kind = kRun, .text = "fields - pin"}},
-                                         {{.kind = kRun, .text = "eval pin=md5(pin)"}},
-                                         {{.kind = kRun, .text = "eval pin=null()"}},
+  const std::vector<StepSpec> cases[] = {run_of("fields - pin"),
+                                         run_of("eval pin=md5(pin)"),
+                                         run_of("eval pin=null()"),
+                                         run_of(R"(eval pin="x")"),
                                          {rename, {.kind = kRun, .text = "fields - code"}},
                                          {{.kind = kMask, .mask = {.fields = {"pin"}}}}};
   for (const std::vector<StepSpec>& steps : cases)
-    EXPECT_THAT(values_after(steps, lines),
-                ::testing::UnorderedElementsAre("env=v-8", "otel.resource.env=v-9"))
+    EXPECT_THAT(values_after(steps, lines, /*is_pushed=*/true),
+                UnorderedElementsAre("env=v-8", "otel.resource.env=v-9"))
         << steps.back().text;
-  EXPECT_THAT(values_after({{.kind = kRun, .text = "fields - pin, tenant"}},
-                           R"({"event":"a","fields":{"pin":null,"ddtags.pin":"v-1",)"
-                           R"("tenant":"v-2","label.tenant":"v-3"}})"),
-              ::testing::IsEmpty());
+  const std::string tenants = R"({"event":"a","fields":{"pin":null,"ddtags.pin":"v-1",)"
+                              R"("tenant":"v-2","label.tenant":"v-3"}})";
+  EXPECT_THAT(values_after(run_of("fields - pin, tenant"), tenants, true), ::testing::IsEmpty());
+  EXPECT_THAT(values_after(run_of("rename tenant AS org"), tenants, true),
+              UnorderedElementsAre("ddtags.pin=v-1", "org=v-2", "org_extracted=v-3"));
+}
+
+TEST(PipelineSteps, ConvertCopiesWithTheirFieldAndKeepThoseThatAreListed) {
+  const std::string lines = R"({"event":"x","fields":{"a":"v-A","ddtags.a":"v-B","b":"v-C"}})";
+  EXPECT_THAT(values_after(run_of("eval a=lower(a)"), lines),
+              UnorderedElementsAre("a=v-a", "ddtags.a=v-b", "b=v-C"));
+  EXPECT_THAT(values_after(run_of(R"(eval a=replace(a, "B", "x"))"), lines),
+              UnorderedElementsAre("a=v-A", "ddtags.a=v-x", "b=v-C"));
+  EXPECT_THAT(values_after(run_of("rename a AS b, b AS a"), lines),
+              UnorderedElementsAre("b=v-A", "ddtags.b=v-B", "a=v-C"));
+  EXPECT_THAT(values_after(run_of("fields b, `ddtags.a`"), lines),
+              UnorderedElementsAre("ddtags.a=v-B", "b=v-C"));
+}
+
+TEST(PipelineSteps, KeepAnApplicationsFieldsThatAreNamedLikeCopies) {
+  for (const char* line : {R"({"a":"1","a_extracted":"v-1","line.a":"v-2"})",
+                           R"({"event":{"a":"1","a_extracted":"v-1","line.a":"v-2"},)"
+                           R"("fields":{"app":"x"}})",
+                           R"({"event":"x","fields":{"a":"1","a_extracted":"v-1","line.a":"v-2"}})",
+                           R"({"event":"x","fields":{"a_extracted":"v-1","line.a":"v-2"}})"})
+    for (const char* commands : {"fields - a", "eval a=2", "rename a AS b"})
+      EXPECT_THAT(values_after(run_of(commands), line),
+                  UnorderedElementsAre("a_extracted=v-1", "line.a=v-2"))
+          << commands << line;
 }
 
 TEST(PipelineSteps, KeepTheCopiesOfOtherEventsAndRenameThemWithTheirField) {
@@ -92,14 +129,10 @@ TEST(PipelineSteps, KeepTheCopiesOfOtherEventsAndRenameThemWithTheirField) {
                             R"({"event":"n=2","fields":{"a":"v-3","ddtags.a":"v-4"}})";
   for (const StepSpec& step : {StepSpec{.kind = kRun, .text = "fields - a", .when = "n=2"},
                                StepSpec{.kind = kRun, .text = "eval a=if(n=2, null(), a)"}})
-    EXPECT_THAT(values_after({step}, lines),
-                ::testing::UnorderedElementsAre("a=v-1", "ddtags.a=v-2"))
+    EXPECT_THAT(values_after({step}, lines), UnorderedElementsAre("a=v-1", "ddtags.a=v-2"))
         << step.text;
   EXPECT_THAT(values_after({{.kind = kRun, .text = "rename a AS b", .when = "n=2"}}, lines),
-              ::testing::UnorderedElementsAre("a=v-1", "ddtags.a=v-2", "b=v-3", "ddtags.b=v-4"));
-  EXPECT_THAT(
-      values_after({{.kind = kRun, .text = "fields - a"}}, R"({"a":"v-1","a_extracted":"v-2"})"),
-      ::testing::ElementsAre("a_extracted=v-2"));
+              UnorderedElementsAre("a=v-1", "ddtags.a=v-2", "b=v-3", "ddtags.b=v-4"));
 }
 
 TEST(PipelineSteps, LaterPipelinesSeeWhatEarlierOnesDid) {

@@ -27,8 +27,7 @@ struct TakenLabels {
 // `host` is also displaced by a later one and by a Kubernetes node; several make a list.
 void rename_taken(std::string& members, std::string_view prefix, TakenLabels taken);
 
-// Members that events share and may override. HiddenFields and pipelines::originals_of() must know
-// the prefixes of their copies.
+// Members that events share and may override. copied_names.h has the prefixes of their copies.
 class SharedMembers {
  public:
   void assign(std::string_view members);

@@ -1,6 +1,6 @@
 // The fields whose values parsers and protocols store a second time: in `host`, `_source` or
-// `level`, or under a longer name. A role that hides a field hides these copies
-// (query/engine/hidden_fields.h), so code that makes a copy takes its names from here.
+// `level`, or under a longer name. Roles (query/engine/hidden_fields.h) and pipelines treat these
+// copies like their field, so code that makes a copy takes its names from here.
 #pragma once
 
 #include <array>
@@ -32,6 +32,8 @@ inline constexpr std::array kOverriddenPrefixes = {kOverriddenResource, kOverrid
                                                    kOverriddenTags};
 inline constexpr std::string_view kOverriddenMetadataSuffix = "_extracted";
 inline constexpr std::string_view kOverriddenTenantLabel = "label.tenant";
+// The parts of a name that may be the field it is a copy of: `pin` in `ddtags.pin` or `line.pin`.
+std::vector<std::string_view> originals_of(std::string_view copy);
 
 // The fields that may fill a built-in one; none for other fields. `host` may also come from any
 // name with a host_rank_of(), of which there are too many to list.

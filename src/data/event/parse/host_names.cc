@@ -6,6 +6,7 @@
 
 #include "data/event/event_batch.h"
 #include "data/event/parse/copied_names.h"
+#include "data/event/parse/field_edits.h"
 #include "platform/base/ascii.h"
 #include "platform/base/text.h"
 #include "platform/base/wildcard.h"
@@ -62,6 +63,17 @@ bool may_spell_host(std::string_view pattern, std::string_view prefix) {
   return std::ranges::any_of(kOtherHostNames, [&](std::string_view name) {
     return base::matches_wildcards(letters_of(pattern), letters_of(prefix).append(name));
   });
+}
+
+std::vector<std::string_view> originals_of(std::string_view copy) {
+  std::vector<std::string_view> originals;
+  for (const std::string_view prefix : kOverriddenPrefixes)
+    if (copy.starts_with(prefix)) originals.push_back(copy.substr(prefix.size()));
+  if (copy.starts_with(kLinePrefix) || copy == kOverriddenTenantLabel)
+    originals.push_back(copy.substr(copy.find('.') + 1));
+  while (copy.ends_with(kOverriddenMetadataSuffix))
+    originals.push_back(copy = copy.substr(0, copy.size() - kOverriddenMetadataSuffix.size()));
+  return originals;
 }
 
 std::vector<std::string_view> origins_of(std::string_view field) {

@@ -5,6 +5,7 @@
 #include <functional>
 #include <utility>
 
+#include "data/event/parse/copied_names.h"
 #include "data/event/stream_marks.h"
 #include "ingest/pipelines/columns.h"
 #include "ingest/pipelines/masks/event_mask.h"
@@ -174,7 +175,7 @@ class MaskStep final : public Step {
         field == kErrorField || (field == event::kId && !work.has_client_ids))
       return FieldRole::kIgnored;
     const auto covers = [this](std::string_view name) { return is_covered(name); };
-    if (covers(field) || std::ranges::any_of(originals_of(field), covers))
+    if (covers(field) || std::ranges::any_of(event::originals_of(field), covers))
       return has_pattern() ? FieldRole::kSearched : FieldRole::kSecret;
     return has_pattern() && !spec_.fields.empty() ? FieldRole::kCopies : FieldRole::kSearched;
   }
