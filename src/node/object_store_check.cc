@@ -11,9 +11,11 @@
 namespace lynxdb::node {
 namespace {
 
-constexpr std::chrono::milliseconds kBetweenQuestions{1000};
+using std::chrono::milliseconds;
+
+constexpr milliseconds kBetweenQuestions{1000};
 // While all is well. A service may want money for each.
-constexpr std::chrono::milliseconds kSeldom{10'000};
+constexpr milliseconds kSeldom{10'000};
 // A store that says nothing at all takes minutes to fail.
 constexpr std::chrono::seconds kPatience{3};
 // After that it is asked anew, on another connection, and queries do not wait for it any more.

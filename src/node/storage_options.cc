@@ -1,6 +1,7 @@
 #include "node/storage_options.h"
 
 #include <algorithm>
+#include <chrono>
 
 #include "node/cluster/rebuild.h"
 #include "node/feature_levels.h"

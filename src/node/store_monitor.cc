@@ -10,6 +10,7 @@
 #include "consensus/metadata/deletes.h"
 #include "consensus/metadata/immutable.h"
 #include "node/feature_levels.h"
+#include "platform/base/clock.h"
 #include "platform/base/thread_shortage.h"
 #include "platform/retention/period.h"
 #include "storage/backup/integrity.h"

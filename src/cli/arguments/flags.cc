@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 #include "platform/base/suggest.h"
 #include "platform/base/text.h"

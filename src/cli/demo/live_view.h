@@ -34,6 +34,8 @@ class LiveView {
   // `sender` must outlive it.
   LiveView(Options options, DemoSender& sender);
   ~LiveView();
+  LiveView(const LiveView&) = delete;
+  LiveView& operator=(const LiveView&) = delete;
 
   // Writes lines above the picture.
   void say(std::string_view lines) EXCLUDES(mutex_);

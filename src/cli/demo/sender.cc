@@ -11,9 +11,10 @@
 namespace lynxdb::cli {
 namespace {
 
+using std::chrono::milliseconds;
 using Clock = std::chrono::steady_clock;
 
-constexpr std::chrono::milliseconds kTick{200};
+constexpr milliseconds kTick{200};
 constexpr std::uint64_t kAtOnceMax = 20'000;  // After a stall the rest is made up for in pieces.
 
 void label_batches(BatchSender& sender, std::string_view source, const std::string& host) {
@@ -103,7 +104,7 @@ Result<> DemoSender::send_batch(std::size_t source, const LineBatch& batch) {
   return {};
 }
 
-bool DemoSender::while_still(std::chrono::milliseconds patience, const std::function<void()>& ask) {
+bool DemoSender::while_still(milliseconds patience, const std::function<void()>& ask) {
   {
     const base::MutexLock lock(mutex_);
     const auto until = Clock::now() + patience;

@@ -2,7 +2,9 @@
 
 #include <poll.h>
 
+#include <algorithm>
 #include <span>
+#include <utility>
 
 #include "data/event/parse/trace_lines.h"
 #include "platform/base/clock.h"

@@ -6,7 +6,10 @@
 #include <atomic>
 #include <charconv>
 #include <deque>
+#include <functional>
 #include <map>
+#include <memory>
+#include <optional>
 #include <set>
 #include <utility>
 

@@ -12,6 +12,7 @@
 #include <cstring>
 #include <functional>
 #include <iterator>
+#include <memory>
 #include <utility>
 
 #include "platform/base/suggest.h"

@@ -13,6 +13,7 @@
 #include "platform/base/result.h"
 #include "query/engine/engine.h"
 #include "query/files/listing.h"
+#include "query/spl2/ast.h"
 
 namespace lynxdb::cli {
 

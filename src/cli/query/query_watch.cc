@@ -17,8 +17,9 @@ namespace lynxdb::cli {
 namespace {
 
 using Clock = std::chrono::steady_clock;
+using std::chrono::milliseconds;
 
-constexpr std::chrono::milliseconds kTick{100};
+constexpr milliseconds kTick{100};
 
 constexpr char kSignal = 's';
 constexpr char kDone = 'd';
@@ -58,7 +59,7 @@ void restore_handlers() {
 }
 
 // The next byte, or nullopt after `wait`.
-std::optional<char> next_wake(std::chrono::milliseconds wait) {
+std::optional<char> next_wake(milliseconds wait) {
   pollfd ready{wake_pipe[0], POLLIN, 0};
   if (::poll(&ready, 1, static_cast<int>(wait.count())) <= 0) return std::nullopt;
   char what = 0;

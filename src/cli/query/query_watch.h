@@ -32,6 +32,8 @@ class QueryWatch {
 
   explicit QueryWatch(Options options);
   ~QueryWatch();
+  QueryWatch(const QueryWatch&) = delete;
+  QueryWatch& operator=(const QueryWatch&) = delete;
 
   // What to call when the query must end: thread-safe, at most once. Called at once if it must
   // already.

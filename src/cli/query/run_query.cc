@@ -16,6 +16,7 @@
 #include "cli/query/reading_writer.h"
 #include "cli/query/remote_query.h"
 #include "cli/terminal/progress_line.h"
+#include "cli/terminal/result_output.h"
 #include "query/engine/engine.h"
 #include "query/engine/explain.h"
 #include "query/engine/logql/written_text.h"

@@ -2,9 +2,11 @@
 
 #include <chrono>
 
+#include "cli/exit_code.h"
 #include "cli/remote/server_failure.h"
 #include "cli/remote/server_target.h"
 #include "cli/terminal/json_rows.h"
+#include "cli/terminal/result_output.h"
 #include "platform/base/percent_encoding.h"
 
 namespace lynxdb::cli {

@@ -3,6 +3,7 @@
 #include <ranges>
 #include <set>
 
+#include "cli/exit_code.h"
 #include "cli/query/pipe_input.h"
 #include "cli/query/query_setup.h"
 #include "cli/query/remote_range.h"

@@ -1,6 +1,7 @@
 #include "cli/shell/query_reader.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace lynxdb::cli {
 namespace {

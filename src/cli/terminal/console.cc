@@ -5,6 +5,7 @@
 #include <iostream>
 
 #include <cerrno>
+#include <string>
 
 #include "query/output/byte_sink.h"
 #include "query/output/terminal_sink.h"

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <string>
 
 #include "cli/status/readable.h"
 #include "platform/base/units.h"

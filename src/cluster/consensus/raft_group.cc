@@ -7,6 +7,7 @@
 #include "platform/base/check.h"
 #include "platform/base/random_id.h"
 #include "platform/base/rare_path.h"
+#include "platform/base/thread.h"
 
 namespace lynxdb::cluster {
 namespace {

@@ -7,6 +7,7 @@
 #include "cluster/liveness/port_probe.h"
 #include "cluster/membership/waiting.h"
 #include "platform/base/check.h"
+#include "platform/base/runtime.h"
 
 namespace lynxdb::cluster {
 namespace {

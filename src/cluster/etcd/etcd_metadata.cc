@@ -10,6 +10,8 @@
 #include "cluster/etcd/etcd_member.h"
 #include "cluster/membership/waiting.h"
 #include "platform/base/check.h"
+#include "platform/base/random_id.h"
+#include "platform/base/thread.h"
 
 namespace lynxdb::cluster {
 namespace {

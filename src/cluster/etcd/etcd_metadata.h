@@ -10,9 +10,11 @@
 #pragma once
 
 #include <chrono>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "cluster/etcd/etcd_endpoints.h"
 #include "cluster/etcd/etcd_replica.h"

@@ -1,5 +1,6 @@
 // What other nodes ask of one that keeps its metadata in etcd: on the server's threads. Who it is,
 // and heartbeats; everything else they ask etcd.
+#include <chrono>
 
 #include "cluster/etcd/etcd_member.h"
 #include "cluster/etcd/etcd_metadata.h"

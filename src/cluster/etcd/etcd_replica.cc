@@ -1,5 +1,7 @@
 #include "cluster/etcd/etcd_replica.h"
 
+#include <utility>
+
 #include "consensus/metadata/command.h"
 #include "platform/base/check.h"
 

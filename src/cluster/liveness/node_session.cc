@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "cluster/boot_time.h"
 #include "cluster/membership/waiting.h"
 #include "platform/base/check.h"
 #include "platform/base/runtime.h"

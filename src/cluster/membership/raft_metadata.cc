@@ -6,6 +6,7 @@
 
 #include "cluster/membership/member_files.h"
 #include "cluster/membership/waiting.h"
+#include "platform/base/thread.h"
 
 namespace lynxdb::cluster {
 namespace {

@@ -7,12 +7,14 @@
 namespace lynxdb::cluster {
 namespace {
 
+using metadata::NodeId;
+
 // Every live follower joins its ISR.
 void catch_up(metadata::State& state) {
   for (const auto& [id, partition] : metadata::Partitions(state.partitions)) {
     if (!partition.copies.leader) continue;
     metadata::ChangeIsr command{id, partition.leader_epoch, partition.partition_epoch, {}};
-    for (const metadata::NodeId node : partition.copies.replicas)
+    for (const NodeId node : partition.copies.replicas)
       if (const auto& entry = state.nodes.at(node); !entry.fenced)
         command.isr.push_back({node, entry.epoch});
     if (command.isr.size() == partition.copies.isr.size()) continue;
@@ -28,7 +30,7 @@ std::vector<metadata::Command> plan_placement(const metadata::State& state,
   return Planner(state, gone, options).plan();
 }
 
-metadata::State placed(metadata::State state, const std::set<metadata::NodeId>& gone) {
+metadata::State placed(metadata::State state, const std::set<NodeId>& gone) {
   // All at once: it is only looked at.
   const PlacementOptions options{.moves_max = state.partitions.size(),
                                  .commands_max = 4 * state.partitions.size() + 16};

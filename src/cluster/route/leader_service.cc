@@ -6,6 +6,7 @@
 
 #include "consensus/metadata/deletes.h"
 #include "platform/base/check.h"
+#include "platform/base/mutex.h"
 #include "platform/base/pending_writes.h"
 #include "storage/store/memtable.h"
 #include "storage/store/write_scope.h"

@@ -1,7 +1,9 @@
 #include "cluster/route/local_appends.h"
 
 #include <limits>
+#include <utility>
 
+#include "platform/base/check.h"
 #include "platform/base/machine_limits.h"
 #include "platform/base/pending_writes.h"
 #include "platform/base/runtime.h"

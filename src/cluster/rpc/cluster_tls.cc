@@ -8,9 +8,11 @@
 #include <openssl/x509.h>
 #include <openssl/x509_vfy.h>
 
+#include <algorithm>
 #include <ctime>
 #include <limits>
 #include <string_view>
+#include <utility>
 
 #include "platform/base/c_ptr.h"
 #include "platform/io/whole_file.h"

@@ -1,5 +1,7 @@
 #include "cluster/rpc/convert.h"
 
+#include <algorithm>
+
 #include "cluster/consensus/raft_group.h"
 #include "cluster/rpc/share_stream.h"
 #include "platform/base/runtime.h"

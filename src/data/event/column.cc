@@ -1,5 +1,7 @@
 #include "data/event/column.h"
 
+#include <algorithm>
+#include <bit>
 #include <cmath>
 #include <cstring>
 

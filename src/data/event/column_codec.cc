@@ -1,6 +1,7 @@
 #include "data/event/column_codec.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <cstring>
 #include <limits>
 #include <string_view>

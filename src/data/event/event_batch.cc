@@ -1,7 +1,9 @@
 #include "data/event/event_batch.h"
 
 #include <algorithm>
+#include <array>
 #include <numeric>
+#include <unordered_map>
 #include <utility>
 
 #include "data/event/raw_ranges.h"

@@ -1,6 +1,8 @@
 #include "data/event/value.h"
 
+#include <bit>
 #include <charconv>
+#include <cmath>
 #include <limits>
 
 #include "data/event/column.h"

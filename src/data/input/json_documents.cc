@@ -15,6 +15,7 @@ namespace lynxdb::input {
 namespace {
 
 using event::JsonReader;
+using event::JsonString;
 
 using Form = JsonRecords::Form;
 
@@ -34,7 +35,7 @@ constexpr std::string_view kBetweenDocuments = " \t\r\n\x1e";
 
 std::string_view value_of(std::string_view object, std::string_view wanted) {
   JsonReader reader(object);
-  event::JsonString name;
+  JsonString name;
   reader.take('{');
   while (reader.read_name(name)) {
     const char* const begin = reader.position();
@@ -295,7 +296,7 @@ std::size_t JsonDocuments::take_member(std::string_view text, bool is_end, std::
     return 1;
   }
   JsonReader reader(text);
-  event::JsonString name;
+  JsonString name;
   const bool has_name = reader.read_name(name);
   const char* const begin = reader.position();
   const bool is_whole = has_name && reader.skip_value();

@@ -1,6 +1,7 @@
 #include "data/input/row_writer.h"
 
 #include <algorithm>
+#include <string>
 #include <unordered_map>
 #include <unordered_set>
 #include <utility>
@@ -14,6 +15,9 @@ namespace lynxdb::input {
 namespace {
 
 using base::is_digit;
+
+using event::append_bare;
+using event::kNumberDigitsMax;
 
 // For a time, which some rows may lack.
 constexpr std::size_t kRowsSearched = 100;
@@ -177,7 +181,7 @@ bool RowWriter::append_spaced_number(std::string_view text, std::size_t column,
   if (!options_.reads_exports || text.size() <= kGroup + 1) return false;
   const char gap = text[text.size() - kGroup - 1];
   if (!(gap == ' ' && options_.has_decimal_commas) && gap != '\xa0' && gap != '\xaf') return false;
-  if (!is_digit(text.back()) || std::ranges::count_if(text, is_digit) > event::kNumberDigitsMax)
+  if (!is_digit(text.back()) || std::ranges::count_if(text, is_digit) > kNumberDigitsMax)
     return false;
   const std::string name = column < names_.size() ? base::lower_case(names_[column]) : "";
   if (name.starts_with("tel") || name.starts_with("mobil") || name.find("phone") != kNone)
@@ -195,9 +199,9 @@ bool RowWriter::append_with_minus_sign(std::string_view text, std::string& out) 
   if (!text.starts_with(kMinusSign)) return false;
   const std::string number = '-' + std::string(text.substr(kMinusSign.size()));
   if (append_local_number(number, out)) return true;
-  if (!is_json_number(number) || std::ranges::count_if(number, is_digit) > event::kNumberDigitsMax)
+  if (!is_json_number(number) || std::ranges::count_if(number, is_digit) > kNumberDigitsMax)
     return false;
-  event::append_bare(number, out);
+  append_bare(number, out);
   return true;
 }
 
@@ -243,7 +247,7 @@ bool RowWriter::append_local_number(std::string_view text, std::string& out) con
   if (options_.has_decimal_commas && point_at == kNone && !options_.has_grouping_dots) return false;
   if (point_at != kNone) number.append(".").append(text.substr(point_at + 1));
   if (!is_json_number(number) || number.find_first_of("eE") != kNone) return false;
-  event::append_bare(number, out);
+  append_bare(number, out);
   return true;
 }
 

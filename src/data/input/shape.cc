@@ -2,6 +2,7 @@
 
 #include <array>
 #include <utility>
+#include <vector>
 
 #include "data/event/parse/array_lines.h"
 #include "data/event/parse/json_reader.h"

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstddef>
 
 #include "data/event/parse/time_names.h"
 #include "data/event/time/timestamp.h"

@@ -1,6 +1,7 @@
 #include "data/patterns/message.h"
 
 #include <algorithm>
+#include <string>
 
 #include "data/patterns/characters.h"
 #include "data/patterns/exceptions.h"

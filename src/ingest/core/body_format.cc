@@ -14,6 +14,7 @@ namespace lynxdb::ingest {
 namespace {
 
 using event::Format;
+using event::JsonReader;
 
 bool is_valid_utf8(std::string_view text) {
   return simdjson::validate_utf8(text.data(), text.size());
@@ -26,7 +27,7 @@ std::string_view trimmed(std::string_view text) {
 
 // One JSON value and nothing behind it.
 bool is_one_value(std::string_view text) {
-  event::JsonReader reader(text);
+  JsonReader reader(text);
   reader.skip_spaces();
   if (!reader.skip_value()) return false;
   reader.skip_spaces();

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "data/event/parse/json_reader.h"
+#include "data/input/encoding.h"
 #include "data/input/json_members.h"
 #include "data/input/json_responses.h"
 #include "data/input/nul_runs.h"

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <memory>
 #include <utility>
+#include <vector>
 
 #include "data/event/parse/event_parser.h"
 #include "data/input/nul_runs.h"

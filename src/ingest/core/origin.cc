@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <optional>
 
 #include "data/event/parse/batch_assembler.h"
 #include "data/event/time/timestamp.h"

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <span>
+#include <utility>
 
 #include "data/event/column.h"
 #include "data/event/parse/json_reader.h"

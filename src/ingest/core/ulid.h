@@ -2,6 +2,7 @@
 // 26 characters of Crockford's base 32.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <string_view>
 

@@ -7,6 +7,7 @@
 #include <map>
 #include <optional>
 #include <string_view>
+#include <utility>
 
 #include "data/event/attached_fields.h"
 #include "ingest/core/event_ids.h"

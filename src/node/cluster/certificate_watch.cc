@@ -13,10 +13,12 @@
 namespace lynxdb::node {
 namespace {
 
+using std::chrono::milliseconds;
+
 constexpr std::chrono::seconds kInterval{5};
 // At other nodes whose certificates are known and fine.
 constexpr std::chrono::seconds kOthersInterval{30};
-constexpr std::chrono::milliseconds kProbeTimeout{500};
+constexpr milliseconds kProbeTimeout{500};
 constexpr std::int64_t kDayS = 86'400;
 // Of its life when people are told: two weeks, or the last quarter of one that is renewed often.
 constexpr std::int64_t kWarnDays = 14;
@@ -74,7 +76,7 @@ void CertificateWatch::set_metadata(const metadata::MetadataStore& metadata) {
   metadata_ = &metadata;
 }
 
-std::chrono::milliseconds CertificateWatch::step() {
+milliseconds CertificateWatch::step() {
   read_files();
   warn_of_end();
   for (const Node& node : others())

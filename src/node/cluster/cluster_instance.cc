@@ -1,5 +1,6 @@
 #include "node/cluster/cluster_instance.h"
 
+#include <memory>
 #include <optional>
 #include <utility>
 

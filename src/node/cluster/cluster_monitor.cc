@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <utility>
 
 #include "cluster/boot_time.h"
 #include "consensus/metadata/replication_policy.h"

@@ -16,6 +16,7 @@ namespace lynxdb::node {
 namespace {
 
 using metadata::NodeEntry;
+using metadata::NodeId;
 using server::ClusterProblem;
 
 constexpr const char* kTooFewNodes = "too_few_nodes";

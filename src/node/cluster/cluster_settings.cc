@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <array>
+#include <chrono>
 #include <memory>
 #include <ranges>
 #include <set>
@@ -21,6 +22,8 @@ namespace {
 
 // With what else is in the command.
 constexpr std::size_t kRestoredBytesMax = kRebuiltManifestBytesMax + 4096;
+
+using std::chrono::milliseconds;
 
 std::string numeric(const sockaddr& address, socklen_t size) {
   std::array<char, NI_MAXHOST> text{};

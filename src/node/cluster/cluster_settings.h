@@ -8,6 +8,7 @@
 #include "cluster/membership/raft_metadata.h"
 #include "cluster/replica/replica_host.h"
 #include "cluster/rpc/cluster_tls.h"
+#include "consensus/metadata/command.h"
 #include "platform/config/server_config.h"
 
 namespace lynxdb::node {

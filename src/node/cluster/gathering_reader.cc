@@ -15,6 +15,7 @@
 namespace lynxdb::node {
 namespace {
 
+using std::chrono::milliseconds;
 using Steady = std::chrono::steady_clock;
 
 class GatheredView final : public queries::QueryView {
@@ -72,9 +73,9 @@ GatheringReader::GatheringReader(cluster::ClusterReader& reader, storage::Store&
 Result<std::shared_ptr<queries::QueryView>> GatheringReader::view_with(
     const queries::ViewOptions& options) {
   const auto now = base::steady_now();
-  std::chrono::milliseconds timeout = timeout_;
+  milliseconds timeout = timeout_;
   if (options.deadline != Steady::time_point::max()) {
-    const auto left = std::chrono::duration_cast<std::chrono::milliseconds>(options.deadline - now);
+    const auto left = std::chrono::duration_cast<milliseconds>(options.deadline - now);
     // Who takes less than everything wants to have it while there is time to read it.
     timeout = std::min(timeout, options.partial_results ? left / 3 : left);
   }

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <utility>
 
 #include "cluster/etcd/etcd_metadata.h"
 #include "cluster/membership/raft_metadata.h"
@@ -22,9 +23,10 @@ namespace lynxdb::node {
 namespace {
 
 using std::chrono::milliseconds;
+using std::chrono::seconds;
 
 // A node that cannot form its cluster says so that often.
-constexpr std::chrono::seconds kFormingReport{5};
+constexpr seconds kFormingReport{5};
 constexpr milliseconds kFormingLook{500};  // Whether it must stop.
 constexpr milliseconds kAdmissionLook{10};
 constexpr milliseconds kHandOverTimeout{3000};

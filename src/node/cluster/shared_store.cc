@@ -12,12 +12,15 @@
 namespace lynxdb::node {
 namespace {
 
-constexpr std::chrono::milliseconds kComparison{1000};
+using std::chrono::milliseconds;
+using std::chrono::seconds;
+
+constexpr milliseconds kComparison{1000};
 // Whoever empties a store takes the marks away. At first they are checked more often, because a
 // write that timed out, or that of the previous process, may still replace one.
-constexpr std::chrono::seconds kMarkCheck{30};
+constexpr seconds kMarkCheck{30};
 // A node that cannot say whether it shares the store holds nobody up for longer.
-constexpr std::chrono::seconds kPatience{30};
+constexpr seconds kPatience{30};
 // In a row: a mark may just have been put again.
 constexpr int kRounds = 3;
 
@@ -114,7 +117,7 @@ void SharedStore::watch(std::function<std::vector<Peer>()> peers,
       if (mark().empty()) pause = kComparison;
       keep_mark();
       next_check = now + pause;
-      pause = std::min<std::chrono::milliseconds>(2 * pause, kMarkCheck);
+      pause = std::min<milliseconds>(2 * pause, kMarkCheck);
     }
     Comparison comparison = compare(peers());
     outnumbered_for = comparison.is_outnumbered ? outnumbered_for + 1 : 0;

@@ -17,8 +17,10 @@
 namespace lynxdb::node {
 namespace {
 
-constexpr std::chrono::milliseconds kReadTimeout{2000};
-constexpr std::chrono::milliseconds kSeedTimeout{250};
+using std::chrono::milliseconds;
+
+constexpr milliseconds kReadTimeout{2000};
+constexpr milliseconds kSeedTimeout{250};
 
 // Logs are trimmed up to what the metadata says is flushed, never beyond.
 Result<> check_logs(storage::ReplicatedLog& logs, const metadata::State& newest) {

@@ -3,6 +3,7 @@
 
 #include <atomic>
 #include <cstddef>
+#include <string>
 
 #include "platform/base/memory_gate.h"
 #include "platform/base/result.h"

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <functional>
 #include <optional>
+#include <utility>
 
 #include "platform/base/mutex.h"
 #include "platform/base/shared_threads.h"
@@ -17,6 +18,8 @@ class PeriodicThread {
  public:
   PeriodicThread() = default;
   ~PeriodicThread() { stop(); }
+  PeriodicThread(const PeriodicThread&) = delete;
+  PeriodicThread& operator=(const PeriodicThread&) = delete;
 
   // `step` returns how long to wait until the next one. The first step always runs. Once.
   void start(std::function<std::chrono::milliseconds()> step) EXCLUDES(mutex_);

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <deque>
 #include <functional>
+#include <vector>
 
 #include "platform/base/mutex.h"
 #include "platform/base/thread.h"
@@ -18,6 +19,8 @@ class ThreadPool {
  public:
   explicit ThreadPool(std::size_t threads, std::size_t queue_max = 1024);
   ~ThreadPool() { stop(); }
+  ThreadPool(const ThreadPool&) = delete;
+  ThreadPool& operator=(const ThreadPool&) = delete;
 
   void submit(std::function<void()> task) EXCLUDES(mutex_);
   // False, and the task is dropped, if the queue is full or stop() has been called.

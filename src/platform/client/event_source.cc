@@ -1,5 +1,6 @@
 #include "platform/client/event_source.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "platform/base/text.h"

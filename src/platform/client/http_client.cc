@@ -3,6 +3,7 @@
 #include <curl/curl.h>
 
 #include <array>
+#include <memory>
 #include <optional>
 
 #include "platform/base/check.h"

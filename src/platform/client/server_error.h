@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "platform/base/error.h"
 #include "platform/client/http_client.h"
 
 namespace lynxdb::client {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <chrono>
 #include <functional>
+#include <vector>
 
 #include "platform/base/numbers.h"
 #include "platform/base/text.h"

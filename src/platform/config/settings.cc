@@ -7,6 +7,8 @@
 #include <array>
 #include <cerrno>
 #include <cstdlib>
+#include <map>
+#include <vector>
 
 #include "platform/base/invariants.h"
 #include "platform/base/suggest.h"

@@ -1,6 +1,8 @@
 #include "platform/io/block_files.h"
 
 #include <algorithm>
+#include <utility>
+#include <vector>
 
 #include "platform/base/numbers.h"
 #include "platform/io/block_file_format.h"

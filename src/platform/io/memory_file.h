@@ -2,7 +2,9 @@
 // directory.
 #pragma once
 
+#include <map>
 #include <memory>
+#include <set>
 #include <string>
 
 #include "platform/base/clock.h"

@@ -1,6 +1,8 @@
 #include "platform/io/object_walk.h"
 
+#include <algorithm>
 #include <map>
+#include <optional>
 #include <utility>
 
 namespace lynxdb::io {

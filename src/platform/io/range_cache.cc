@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <utility>
+#include <vector>
 
 #include "platform/io/block_files.h"
 #include "platform/io/byte_ranges.h"

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <utility>
 
 #include "platform/base/parallel.h"
 #include "platform/base/runtime.h"

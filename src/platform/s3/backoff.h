@@ -1,6 +1,7 @@
 // Pauses between attempts, which end early when the store is stopped.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <random>

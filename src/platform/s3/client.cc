@@ -1,5 +1,6 @@
 #include "platform/s3/client.h"
 
+#include <algorithm>
 #include <charconv>
 #include <utility>
 

@@ -2,6 +2,7 @@
 // before they expire.
 #pragma once
 
+#include <memory>
 #include <vector>
 
 #include "platform/base/clock.h"

@@ -5,9 +5,12 @@
 #include <cstdint>
 #include <functional>
 #include <string>
+#include <vector>
 
+#include "platform/io/file.h"
 #include "platform/s3/checksum.h"
 #include "platform/s3/client.h"
+#include "platform/s3/digest.h"
 
 namespace lynxdb::s3 {
 

@@ -13,6 +13,7 @@
 #include "platform/io/object_store.h"
 #include "platform/s3/client.h"
 #include "platform/s3/environment.h"
+#include "platform/s3/http.h"
 #include "platform/s3/options.h"
 #include "platform/s3/xml.h"
 

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "query/distributed/share.h"
+#include "query/groups/remote_groups.h"
 
 namespace lynxdb::distributed {
 

@@ -36,6 +36,8 @@ class Picture {
   Picture(cluster::ClusterPicture picture, storage::ReadView local, Nodes& nodes,
           scan::SegmentOpener& segments, PictureOptions options);
   ~Picture();
+  Picture(const Picture&) = delete;
+  Picture& operator=(const Picture&) = delete;
 
   const metadata::State& state() const { return *state_; }
   const storage::ReadView& local() const { return local_; }

@@ -13,12 +13,14 @@
 namespace lynxdb::distributed {
 namespace {
 
+using metadata::NodeId;
+using std::chrono::milliseconds;
 using Steady = std::chrono::steady_clock;
 
 constexpr std::size_t kFramesAhead = 4;
 constexpr std::size_t kAheadBytes = std::size_t{4} << 20U;
-constexpr std::chrono::milliseconds kLookPause{20};
-constexpr std::chrono::milliseconds kBusyPause{50};
+constexpr milliseconds kLookPause{20};
+constexpr milliseconds kBusyPause{50};
 // Whatever it is that leaders fail at with a tail, the next ones would, too.
 constexpr unsigned kLossesMax = 5;
 
@@ -110,7 +112,7 @@ ShareRequest request_of(const ScanTask& task, const Share& share) {
 
 SharePlan plan_shares(const ScanTask& task) {
   const Picture& picture = *task.picture;
-  std::map<metadata::NodeId, Share> shares;
+  std::map<NodeId, Share> shares;
   for (const cluster::LeaderTail& tail : picture.remote()) {
     if (!task.request.wants_unflushed() || !overlaps(tail.hold.indexes, task.indexes)) continue;
     shares[tail.node] = share_of(tail);

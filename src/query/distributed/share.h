@@ -53,6 +53,8 @@ class ShareAnswer {
  public:
   ShareAnswer(const ScanTask& task, const Share& share);
   ~ShareAnswer();
+  ShareAnswer(const ShareAnswer&) = delete;
+  ShareAnswer& operator=(const ShareAnswer&) = delete;
 
   // The next frame of rows or groups (its bytes), nullopt at the end, which was reported. Errors:
   // the query's own (kCancelled, kTimeout); others are the node's, who may be replaced.

@@ -8,6 +8,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <string_view>
 
 #include "data/event/event_batch.h"
 #include "platform/base/result.h"

@@ -7,6 +7,7 @@
 #include <cmath>
 
 #include "data/event/value.h"
+#include "platform/base/json.h"
 
 namespace lynxdb::elastic {
 namespace {

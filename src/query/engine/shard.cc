@@ -11,6 +11,7 @@
 #include "query/engine/run/query_execution.h"
 #include "query/engine/run/shard_text.h"
 #include "query/execution/allocation_meter.h"
+#include "query/groups/remote_groups.h"
 
 namespace lynxdb::query {
 namespace {

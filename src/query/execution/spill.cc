@@ -11,6 +11,8 @@
 #include "platform/base/bytes.h"
 #include "platform/base/check.h"
 #include "platform/base/hash.h"
+#include "platform/io/file.h"
+#include "query/execution/execution.h"
 
 namespace lynxdb::query {
 namespace {

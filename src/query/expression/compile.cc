@@ -21,6 +21,7 @@ namespace lynxdb::query {
 
 using spl2::Expr;
 using spl2::ExprKind;
+using spl2::Op;
 
 namespace {
 
@@ -162,7 +163,7 @@ class Compiler {
   ExpressionPtr in_by_comparisons(const Expr& expr, const std::vector<ExpressionPtr>& args) const {
     std::vector<ExpressionPtr> ways{make_literal(Value::boolean(false))};
     for (std::size_t i = 1; i < args.size(); ++i)
-      ways.push_back(make_compare(spl2::Op::kEq, args[0], args[i], now_ns_));
+      ways.push_back(make_compare(Op::kEq, args[0], args[i], now_ns_));
     ExpressionPtr any = make_or(std::move(ways));
     return expr.negated ? make_not(std::move(any)) : any;
   }

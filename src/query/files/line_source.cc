@@ -1,6 +1,7 @@
 #include "query/files/line_source.h"
 
 #include <algorithm>
+#include <atomic>
 #include <chrono>
 #include <map>
 #include <optional>

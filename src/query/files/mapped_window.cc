@@ -1,6 +1,7 @@
 #include "query/files/mapped_window.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace lynxdb::query {
 namespace {

@@ -10,6 +10,7 @@
 #include "data/input/shape.h"
 #include "query/files/byte_stream.h"
 #include "query/files/chunk_buffer.h"
+#include "query/files/input_file.h"
 
 namespace lynxdb::query {
 

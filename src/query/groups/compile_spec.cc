@@ -8,6 +8,7 @@
 
 #include "query/execution/error_place.h"
 #include "query/expression/compile.h"
+#include "query/groups/compile_context.h"
 #include "query/groups/keys/view_keys.h"
 
 namespace lynxdb::query {

@@ -1,6 +1,7 @@
 // Header, dashes, aligned columns: numbers to the right, everything else to the left. A table is
 // for reading: computed numbers are rounded, other formats have all their digits.
 #include <algorithm>
+#include <numeric>
 #include <optional>
 #include <string>
 #include <vector>

@@ -1,6 +1,7 @@
 #include "query/scan/fetch_account.h"
 
 #include <atomic>
+#include <utility>
 
 #include "query/execution/cpu_turns.h"
 #include "query/execution/query_scopes.h"

@@ -7,6 +7,7 @@
 namespace lynxdb::scan {
 namespace {
 
+using event::EventBatch;
 using query::ScanFilter;
 
 // With the stored fields of the row group in place of the spelling requests.
@@ -36,7 +37,7 @@ bool excludes(const ScanFilter& filter, const segment::Footer& footer,
     return false;
   if (std::ranges::count(filter.fields, event::kLabelNames) > 0) return false;
   const std::vector<std::string> fields = with_spellings(filter.fields, footer, group);
-  event::EventBatch row(1);
+  EventBatch row(1);
   for (const std::string& field : fields) {
     const auto column = footer.column_named(field);
     const segment::ColumnChunk* chunk = column ? group.find(*column) : nullptr;
@@ -53,7 +54,7 @@ bool excludes(const ScanFilter& filter, const segment::Footer& footer,
       std::ranges::count(fields, event::kIndex) > 0) {
     row.set(event::kIndex, event::Column::constant(event::Value::string(footer.index), 1));
   }
-  const Result<event::EventBatch> kept = filter.keep->apply(std::move(row));
+  const Result<EventBatch> kept = filter.keep->apply(std::move(row));
   return kept && kept->rows() == 0;
 }
 

@@ -7,6 +7,7 @@
 #include <iterator>
 #include <numeric>
 #include <utility>
+#include <vector>
 
 #include "storage/segment/segment_head.h"
 #include "storage/store/object_source.h"

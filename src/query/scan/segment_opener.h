@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "consensus/metadata/state.h"
 #include "platform/base/clock.h"
 #include "platform/base/lru.h"
 #include "platform/base/mutex.h"

@@ -7,6 +7,7 @@
 #include "data/event/label_fields.h"
 #include "platform/base/shortcuts.h"
 #include "platform/base/stop_scope.h"
+#include "query/engine/plan/row_condition.h"
 #include "query/execution/cpu_turns.h"
 #include "query/scan/late_rows.h"
 #include "query/scan/wave_planner.h"

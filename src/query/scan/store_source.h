@@ -1,6 +1,7 @@
 // A read view as a source of queries: events newest first, out of segments and the tail alike.
 #pragma once
 
+#include <memory>
 #include <set>
 #include <string>
 #include <vector>

@@ -17,6 +17,8 @@
 #include <boost/beast/core/tcp_stream.hpp>
 #include <boost/beast/http/read.hpp>
 
+#include <list>
+
 #include "server/http/body_reader.h"
 #include "server/http/body_stream.h"
 #include "server/http/client_address.h"

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <boost/beast/http/status.hpp>
+#include <utility>
 
 #include "platform/base/percent_encoding.h"
 #include "platform/base/text.h"

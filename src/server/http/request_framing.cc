@@ -1,6 +1,7 @@
 #include "server/http/request_framing.h"
 
 #include "platform/base/text.h"
+#include "server/http/errors.h"
 
 namespace lynxdb::server {
 

@@ -1,5 +1,6 @@
 #include "server/http/router.h"
 
+#include <algorithm>
 #include <set>
 
 #include "platform/base/percent_encoding.h"

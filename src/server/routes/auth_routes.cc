@@ -9,6 +9,7 @@
 #include "platform/base/json.h"
 #include "platform/base/percent_encoding.h"
 #include "server/auth/explain_rights.h"
+#include "server/auth/gate.h"
 #include "server/routes/list_response.h"
 #include "server/routes/route_queue.h"
 #include "server/routes/routes.h"

@@ -3,6 +3,7 @@
 #include "query/spl2/command_table.h"
 #include "query/spl2/parser.h"
 #include "query/spl2/traits.h"
+#include "server/http/exchange.h"
 #include "server/routes/routes.h"
 
 namespace lynxdb::server {

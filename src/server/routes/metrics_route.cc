@@ -11,6 +11,7 @@
 #include "platform/base/cpu_quota.h"
 #include "platform/base/shortcuts.h"
 #include "platform/metrics/metrics_text.h"
+#include "server/auth/gate.h"
 #include "server/backup/backup_api.h"
 #include "server/live/event_streams.h"
 #include "server/metrics/memory_report.h"

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <cstddef>
+#include <span>
 #include <utility>
 
 #include "platform/base/check.h"

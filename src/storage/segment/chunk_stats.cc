@@ -5,6 +5,7 @@
 #include <limits>
 #include <span>
 #include <string>
+#include <string_view>
 
 #include "platform/base/byte_block.h"
 #include "storage/segment/encoding/prefetch.h"

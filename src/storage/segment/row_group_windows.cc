@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 #include <utility>
+#include <vector>
 
 #include "storage/segment/encoding/column_body.h"
 #include "storage/segment/encoding/limits.h"

@@ -26,6 +26,7 @@ namespace lynxdb::segment {
 using event::Column;
 using event::ColumnPtr;
 using event::EventBatch;
+using event::Kind;
 
 struct SegmentWriter::Impl final : ByteSink {
   Impl(ByteSink& to, WriterOptions with) : sink(to), options(std::move(with)) {
@@ -89,7 +90,7 @@ namespace {
 const Column* times_of(const EventBatch& batch) {
   const ColumnPtr* column = batch.find(event::kTime);
   const bool usable =
-      column != nullptr && (*column)->kind() == event::Kind::kTimestamp && !(*column)->has_nulls();
+      column != nullptr && (*column)->kind() == Kind::kTimestamp && !(*column)->has_nulls();
   return usable ? column->get() : nullptr;
 }
 
@@ -109,7 +110,7 @@ void code_labels(EventBatch& batch) {
   constexpr std::size_t kLabelValuesMax = 512;
   for (const event::Field& field : batch.fields()) {
     const Column& column = *field.column;
-    if (column.kind() != event::Kind::kString || column.has_nulls() || column.size() < kProbeRows ||
+    if (column.kind() != Kind::kString || column.has_nulls() || column.size() < kProbeRows ||
         field.name == event::kRaw)
       continue;
     std::optional<DistinctTexts> found = distinct_texts(column.string_values().first(kProbeRows));

@@ -2,9 +2,12 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <charconv>
 #include <chrono>
+#include <limits>
 
+#include "platform/base/bytes.h"
 #include "platform/base/hash.h"
 
 namespace lynxdb::storage {

@@ -14,6 +14,7 @@
 #include "storage/store/options.h"
 #include "storage/store/row_order.h"
 #include "storage/store/segment_builder.h"
+#include "storage/store/staging.h"
 #include "storage/store/tail.h"
 #include "storage/store/wal/wal.h"
 

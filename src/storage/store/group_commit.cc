@@ -6,6 +6,7 @@
 
 #include "platform/base/pending_writes.h"
 #include "platform/base/rare_path.h"
+#include "platform/base/thread.h"
 #include "storage/store/log_writes.h"
 #include "storage/store/write_scope.h"
 

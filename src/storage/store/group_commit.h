@@ -48,6 +48,8 @@ class GroupCommit {
   // Log and clock must outlive this.
   GroupCommit(Wal& wal, const WalOptions& options, const base::Clock& clock, Handlers handlers);
   ~GroupCommit() { stop(); }
+  GroupCommit(const GroupCommit&) = delete;
+  GroupCommit& operator=(const GroupCommit&) = delete;
 
   // False (and nothing done) once it stops.
   bool enqueue(std::span<LogEntry> entries) EXCLUDES(mutex_);

@@ -9,6 +9,7 @@
 #include "platform/base/check.h"
 #include "platform/base/stop_scope.h"
 #include "storage/segment/sparse_events.h"
+#include "storage/store/encoded_events.h"
 
 namespace lynxdb::storage {
 namespace {

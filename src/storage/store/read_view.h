@@ -9,7 +9,9 @@
 // rows of pending deletes, which readers leave out (scan/deleted_rows.h).
 #pragma once
 
+#include <chrono>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <set>
 #include <span>
@@ -19,6 +21,7 @@
 
 #include "consensus/metadata/deletes.h"
 #include "consensus/metadata/state.h"
+#include "data/event/event_batch.h"
 #include "platform/retention/index_pattern.h"
 #include "storage/store/parking.h"
 #include "storage/store/staged_segment.h"

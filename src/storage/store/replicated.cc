@@ -12,6 +12,8 @@
 namespace lynxdb::storage {
 namespace {
 
+using replication::Batch;
+
 Error outcome_unknown() {
   return Error{ErrorCode::kUnavailable,
                "this node stopped leading the partition: the outcome is unknown",

@@ -5,6 +5,7 @@
 
 #include "cluster.grpc.pb.h"
 #include "cluster/rpc/grpc/channel.h"
+#include "platform/base/thread.h"
 
 namespace lynxdb::cluster {
 namespace {

@@ -1,5 +1,7 @@
 #include "consensus/raft/simulation/world.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cstdio>
 #include <utility>

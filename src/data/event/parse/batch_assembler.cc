@@ -1,6 +1,9 @@
 #include "data/event/parse/batch_assembler.h"
 
+#include <algorithm>
+#include <array>
 #include <limits>
+#include <utility>
 
 #include "data/event/attached_fields.h"
 #include "data/event/parse/level_marks.h"

@@ -1,5 +1,8 @@
 #include "data/event/parse/document_row.h"
 
+#include <utility>
+#include <vector>
+
 namespace lynxdb::event {
 namespace {
 

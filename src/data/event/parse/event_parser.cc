@@ -1,5 +1,6 @@
 #include "data/event/parse/event_parser.h"
 
+#include <algorithm>
 #include <array>
 #include <cstring>
 #include <utility>

@@ -1,6 +1,7 @@
 #include "data/event/parse/event_starts.h"
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <optional>
 #include <utility>
@@ -14,6 +15,7 @@
 #include "data/event/parse/untimed_log.h"
 #include "data/event/parse/wrapper.h"
 #include "data/event/time/clock_lines.h"
+#include "data/event/time/timestamp.h"
 #include "platform/base/ascii.h"
 #include "platform/base/text.h"
 

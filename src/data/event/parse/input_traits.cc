@@ -5,6 +5,7 @@
 #include <string>
 
 #include "data/event/parse/event_parser.h"
+#include "data/event/time/clock_lines.h"
 #include "data/event/time/date_order.h"
 #include "data/event/time/repeated_hour.h"
 #include "platform/base/text.h"

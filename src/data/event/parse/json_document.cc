@@ -1,6 +1,7 @@
 #include "data/event/parse/json_document.h"
 
 #include "data/event/parse/json_containers.h"
+#include "data/event/parse/terminal_text.h"
 
 namespace lynxdb::event {
 namespace {

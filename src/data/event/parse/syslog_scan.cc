@@ -1,6 +1,7 @@
 #include "data/event/parse/syslog_scan.h"
 
 #include <algorithm>
+#include <array>
 
 #include "data/event/parse/key_value.h"
 #include "data/event/parse/text.h"

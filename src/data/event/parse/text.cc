@@ -6,6 +6,7 @@
 #include "data/event/parse/host_names.h"
 #include "data/event/parse/key_value.h"
 #include "data/event/parse/level_marks.h"
+#include "data/event/parse/text_level.h"
 #include "data/event/parse/trace_lines.h"
 #include "data/event/parse/untimed_log.h"
 #include "data/event/time/zone_scan.h"

@@ -1,5 +1,6 @@
 #include "data/event/time/clock_lines.h"
 
+#include <algorithm>
 #include <cstdlib>
 
 #include "data/event/time/rare_formats.h"

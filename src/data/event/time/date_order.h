@@ -5,6 +5,7 @@
 #include <optional>
 #include <string_view>
 
+#include "data/event/time/civil.h"
 #include "data/event/time/timestamp.h"
 
 namespace lynxdb::event {

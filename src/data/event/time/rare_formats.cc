@@ -7,6 +7,7 @@
 
 #include "data/event/time/date_order.h"
 #include "data/event/time/timestamp.h"
+#include "data/event/time/timestamp_formats.h"
 #include "data/event/time/zone_scan.h"
 #include "data/event/url_finder.h"
 

@@ -7,6 +7,7 @@
 
 #include "data/event/time/civil.h"
 #include "data/event/time/time_scan.h"
+#include "platform/base/check.h"
 
 namespace lynxdb::event {
 namespace {

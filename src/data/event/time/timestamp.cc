@@ -4,6 +4,7 @@
 #include <array>
 #include <charconv>
 #include <cmath>
+#include <limits>
 
 #include "data/event/time/civil.h"
 #include "data/event/time/clock_lines.h"

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <utility>
+
 #include "data/event/attached_fields.h"
 #include "query/elastic/json.h"
 #include "query/expression/patterns/regex.h"

@@ -8,6 +8,7 @@
 #include "query/engine/rows/partition_files.h"
 #include "query/engine/rows/row_spool.h"
 #include "query/execution/budget_error.h"
+#include "query/expression/nodes/field.h"
 #include "query/groups/keys/key_table.h"
 
 namespace lynxdb::query {

@@ -3,6 +3,7 @@
 #include <bit>
 #include <utility>
 
+#include "query/engine/operators/join_probe.h"
 #include "query/engine/rows/lists.h"
 #include "query/engine/rows/row_spool.h"
 #include "query/groups/keys/value_hash.h"

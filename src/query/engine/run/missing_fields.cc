@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <atomic>
 #include <cctype>
+#include <span>
 #include <string_view>
 #include <utility>
 

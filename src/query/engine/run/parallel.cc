@@ -108,6 +108,8 @@ class ParallelScan final : public Operator {
     room_.notify_all();
     for (std::thread& worker : workers_) worker.join();
   }
+  ParallelScan(const ParallelScan&) = delete;
+  ParallelScan& operator=(const ParallelScan&) = delete;
 
   Result<std::optional<EventBatch>> next() override EXCLUDES(mutex_) {
     if (std::exchange(begins_alone_, false)) {

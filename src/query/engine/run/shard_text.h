@@ -6,6 +6,8 @@
 
 #include "platform/base/result.h"
 #include "query/engine/plan/fragment_text.h"
+#include "query/engine/plan/plan.h"
+#include "query/engine/run/query_options.h"
 #include "query/execution/scan_request.h"
 
 namespace lynxdb::query {

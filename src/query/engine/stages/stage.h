@@ -4,6 +4,7 @@
 #include <functional>
 #include <memory>
 #include <utility>
+#include <vector>
 
 #include "platform/base/result.h"
 #include "query/engine/operators/operators.h"

@@ -1,6 +1,7 @@
 #include "query/engine/transforms/scalar_condition.h"
 
 #include <algorithm>
+#include <vector>
 
 #include "platform/base/check.h"
 #include "query/engine/transforms/mask_kernels.h"

@@ -1,6 +1,7 @@
 #include "query/engine/transforms/search.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "query/engine/rows/from_function.h"
 #include "query/engine/transforms/term_literals.h"

@@ -1,5 +1,6 @@
 #include "query/expression/buckets/time_bucket.h"
 
+#include <algorithm>
 #include <limits>
 #include <string>
 #include <utility>

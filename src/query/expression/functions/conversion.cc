@@ -14,6 +14,7 @@
 #include "query/expression/functions/formatting.h"
 #include "query/expression/functions/function.h"
 #include "query/expression/nodes/columns.h"
+#include "query/expression/nodes/nodes.h"
 #include "query/expression/nodes/values.h"
 #include "query/spl2/functions.h"
 #include "query/spl2/syntax/measures.h"

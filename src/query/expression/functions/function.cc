@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <ranges>
+#include <string_view>
 #include <unordered_map>
 
 namespace lynxdb::query {

@@ -11,6 +11,7 @@
 #include "query/expression/functions/call.h"
 #include "query/expression/functions/elements.h"
 #include "query/expression/functions/function.h"
+#include "query/expression/nodes/nodes.h"
 #include "query/expression/nodes/values.h"
 
 namespace lynxdb::query {

@@ -22,6 +22,8 @@ namespace lynxdb::query {
 
 namespace {
 
+using base::is_continuation;
+
 std::size_t character_count(std::string_view text) {
   return is_ascii(text) ? text.size() : base::count_characters(text);
 }
@@ -91,7 +93,7 @@ std::string_view trim_set(std::string_view text, std::string_view set, bool left
   }
   while (right && !text.empty()) {
     std::size_t begin = text.size() - 1;
-    while (begin > 0 && base::is_continuation(text[begin])) --begin;
+    while (begin > 0 && is_continuation(text[begin])) --begin;
     if (set.find(text.substr(begin)) == set.npos) break;
     text.remove_suffix(text.size() - begin);
   }
@@ -133,7 +135,7 @@ std::string_view substr(std::string_view text, std::int64_t start, std::int64_t 
   const std::int64_t wanted = std::min(count, size - begin);
   if (ascii) return text.substr(static_cast<std::size_t>(begin), static_cast<std::size_t>(wanted));
   std::size_t first = 0;
-  while (first < text.size() && base::is_continuation(text[first])) ++first;
+  while (first < text.size() && is_continuation(text[first])) ++first;
   for (std::int64_t i = 0; i < begin; ++i) first = base::next_character(text, first);
   std::size_t last = first;
   for (std::int64_t i = 0; i < wanted; ++i) last = base::next_character(text, last);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <utility>
 
 #include "query/expression/nodes/field.h"
 #include "query/expression/nodes/nodes.h"

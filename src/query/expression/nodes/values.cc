@@ -4,7 +4,9 @@
 #include <algorithm>
 #include <cmath>
 #include <compare>
+#include <string>
 #include <utility>
+#include <vector>
 
 #include "data/event/time/time_expression.h"
 #include "query/execution/event_names.h"

@@ -1,6 +1,8 @@
 #include "query/groups/aggregates/aggregate.h"
 
+#include <array>
 #include <numeric>
+#include <string_view>
 #include <vector>
 
 #include "platform/base/check.h"

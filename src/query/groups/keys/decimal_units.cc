@@ -1,6 +1,7 @@
 #include "query/groups/keys/decimal_units.h"
 
 #include <algorithm>
+#include <array>
 #include <bit>
 
 #include "platform/base/byte_block.h"

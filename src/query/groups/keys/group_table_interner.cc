@@ -2,6 +2,7 @@
 #include "query/groups/keys/group_table_interner.h"
 
 #include <algorithm>
+#include <bit>
 #include <charconv>
 #include <cstring>
 
@@ -14,6 +15,11 @@
 namespace lynxdb::query {
 
 using word_keys::kLongTag;
+using word_keys::kShortBytesMax;
+using word_keys::kWholeTag;
+using word_keys::packed_or_long_key;
+using word_keys::short_key;
+using word_keys::text_key;
 using word_keys::whole_key;
 
 namespace {
@@ -63,7 +69,7 @@ void KeyInterner::print_decimals() {
     text = event::text(decimal_of(code));
     words_[code] = keep_text(text);
     forms_[code] = Form::kText;
-    const WordTable::Key key = word_keys::text_key(text);
+    const WordTable::Key key = text_key(text);
     const auto its_code = [code] { return code; };
     if (key.tag == kLongTag)
       long_.find_or_add(key.hash, [](std::uint32_t) { return false; }, its_code);
@@ -83,7 +89,7 @@ std::uint32_t KeyInterner::null_code() {
 
 inline std::uint32_t KeyInterner::word_code(const WordTable::Key& key, std::string_view text) {
   return short_.find_or_add(key, [&] {
-    if (key.tag != word_keys::kWholeTag) return add_text(text);
+    if (key.tag != kWholeTag) return add_text(text);
     const std::uint32_t code = add(Form::kWhole, key.word);
     small_.expect(key.word);
     return code;
@@ -100,7 +106,7 @@ std::uint32_t KeyInterner::whole_code(std::int64_t v) { return word_code(whole_k
 
 std::uint32_t KeyInterner::string_code(std::string_view text) {
   expect_texts();
-  const WordTable::Key key = word_keys::text_key(text);
+  const WordTable::Key key = text_key(text);
   return key.tag == kLongTag ? long_code(key.hash, text) : word_code(key, text);
 }
 
@@ -231,21 +237,21 @@ void KeyInterner::find_texts(const std::string_view* texts, std::size_t count, W
   std::size_t candidates = 0;
   std::size_t short_count = 0;
   base::scatter(
-      count, [&](std::size_t i) { return texts[i].size() > word_keys::kShortBytesMax ? 1 : 0; },
+      count, [&](std::size_t i) { return texts[i].size() > kShortBytesMax ? 1 : 0; },
       [&](std::size_t i, std::size_t is_longer) {
         long_places[candidates] = short_places[i - candidates] = static_cast<std::uint8_t>(i);
         candidates += is_longer;
       });
   for (; short_count < count - candidates; ++short_count) {
     const std::size_t i = short_places[short_count];
-    keys[i] = word_keys::short_key(texts[i]);
+    keys[i] = short_key(texts[i]);
     short_.prefetch(keys[i]);
   }
   std::size_t long_count = 0;
   for (std::size_t at = 0; at < candidates; ++at) {
     fetch(texts[long_places[std::min(at + kTextsAhead, candidates - 1)]]);
     const std::uint8_t i = long_places[at];
-    keys[i] = word_keys::packed_or_long_key(texts[i]);
+    keys[i] = packed_or_long_key(texts[i]);
     if (keys[i].tag != kLongTag) {
       short_.prefetch(keys[i]);
       short_places[short_count++] = i;

@@ -1,5 +1,7 @@
 #include "query/groups/keys/group_table_texts.h"
 
+#include <bit>
+
 namespace lynxdb::query {
 
 void TextTable::grow() {

@@ -1,6 +1,7 @@
 // The keys under which KeyInterner's tables hold whole numbers and texts.
 #pragma once
 
+#include <algorithm>
 #include <bit>
 #include <cstdint>
 #include <string_view>

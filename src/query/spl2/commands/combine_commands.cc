@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "query/spl2/commands/command_parsers.h"
+#include "query/spl2/syntax/option_parser.h"
 #include "query/spl2/syntax/pipeline_parser.h"
 
 namespace lynxdb::spl2 {

@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "platform/base/bytes.h"
 #include "platform/base/result.h"
 #include "storage/segment/encoding/byte_planes.h"
 #include "storage/segment/encoding/number_options.h"

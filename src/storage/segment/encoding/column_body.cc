@@ -8,12 +8,15 @@
 #include "storage/segment/encoding/floats.h"
 #include "storage/segment/encoding/integers.h"
 #include "storage/segment/encoding/limits.h"
+#include "storage/segment/encoding/null_rows.h"
+#include "storage/segment/encoding/texts.h"
 
 namespace lynxdb::segment {
 namespace {
 
 using event::Column;
 using event::ColumnPtr;
+using event::NullBitmap;
 
 // Where the values asked for are among those that are stored, and where they go.
 struct Picks {
@@ -21,7 +24,7 @@ struct Picks {
   std::vector<std::uint32_t> positions;  // Otherwise these of them, ascending.
   std::vector<std::uint32_t> targets;    // The row of each value; empty: value i is row i.
   std::size_t rows = 0;                  // Of the column that comes out.
-  event::NullBitmap nulls;
+  NullBitmap nulls;
 };
 
 Picks picks_of(const NullRows& nulls, std::size_t rows, const WantedRows& wanted) {

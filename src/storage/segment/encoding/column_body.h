@@ -20,11 +20,13 @@
 #include <vector>
 
 #include "data/event/column.h"
+#include "platform/base/bytes.h"
 #include "platform/base/result.h"
 #include "storage/segment/chunk_codec.h"
 #include "storage/segment/chunk_stats.h"
 #include "storage/segment/encoding/null_rows.h"
 #include "storage/segment/encoding/payload.h"
+#include "storage/segment/encoding/siblings.h"
 #include "storage/segment/encoding/templates.h"
 #include "storage/segment/encoding/text_hits.h"
 #include "storage/segment/encoding/texts.h"

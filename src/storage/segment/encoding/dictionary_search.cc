@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <string_view>
 
 #include "platform/base/ascii.h"
 #include "storage/segment/encoding/template_layout.h"

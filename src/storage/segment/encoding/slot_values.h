@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "platform/base/bytes.h"
 #include "platform/base/result.h"
 #include "storage/segment/chunk_codec.h"
 #include "storage/segment/encoding/compression.h"

@@ -1,5 +1,7 @@
 #include "storage/segment/encoding/template_draft.h"
 
+#include <algorithm>
+
 #include "platform/base/text_words.h"
 
 namespace lynxdb::segment {

@@ -1,6 +1,7 @@
 // Writes the texts of templates, row by row.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <span>
 

@@ -6,6 +6,7 @@
 #include <tuple>
 #include <unordered_set>
 
+#include "platform/base/hash.h"
 #include "storage/segment/encoding/floats.h"
 #include "storage/segment/encoding/json_arrays.h"
 #include "storage/segment/encoding/template_parser.h"

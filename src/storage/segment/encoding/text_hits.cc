@@ -1,6 +1,7 @@
 #include "storage/segment/encoding/text_hits.h"
 
 #include <algorithm>
+#include <array>
 #include <bit>
 #include <cstring>
 #include <utility>

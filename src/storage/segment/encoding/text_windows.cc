@@ -11,6 +11,7 @@
 #include "storage/segment/chunk_body.h"
 #include "storage/segment/encoding/limits.h"
 #include "storage/segment/encoding/row_places.h"
+#include "storage/segment/encoding/template_layout.h"
 #include "storage/segment/encoding/template_renderer.h"
 
 namespace lynxdb::segment {

@@ -4,6 +4,7 @@
 #include <array>
 #include <iterator>
 #include <span>
+#include <utility>
 
 #include "consensus/metadata/arrival.h"
 #include "platform/base/rare_path.h"

@@ -2,15 +2,20 @@
 
 #include <algorithm>
 #include <functional>
+#include <map>
+#include <optional>
 #include <ranges>
 #include <set>
+#include <span>
 #include <tuple>
 #include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 
 #include "consensus/metadata/arrival.h"
 #include "platform/base/low_priority.h"
+#include "platform/base/mutex.h"
 #include "platform/base/parallel.h"
 #include "platform/base/pending_writes.h"
 #include "platform/base/rare_path.h"

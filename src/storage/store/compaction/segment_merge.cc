@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <map>
 #include <numeric>
+#include <optional>
 #include <tuple>
 #include <utility>
 
+#include "storage/segment/stripes.h"
 #include "storage/store/compaction/merge_layers.h"
 #include "storage/store/compaction/merge_piece.h"
 #include "storage/store/grouping/streams.h"

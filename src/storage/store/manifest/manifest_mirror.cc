@@ -1,6 +1,7 @@
 #include "storage/store/manifest/manifest_mirror.h"
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 #include <vector>
 

@@ -12,6 +12,7 @@
 #include "platform/base/hash.h"
 #include "platform/io/record_log_format.h"
 #include "storage/store/wal/shared_record.h"
+#include "storage/store/wal/wal_record.h"
 
 namespace lynxdb::storage {
 namespace {
