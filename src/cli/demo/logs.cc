@@ -2,8 +2,9 @@
 
 #include <fmt/format.h>
 
-#include <ctime>
 #include <utility>
+
+#include "data/event/time/time_format.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -58,22 +59,14 @@ constexpr std::array<DemoRoute, 5> kRoutes = {
       {},
       ""}}};
 
-std::string time_text(std::int64_t time_ns, const char* format) {
-  const std::time_t seconds = time_ns / 1'000'000'000;
-  std::tm parts{};
-  ::gmtime_r(&seconds, &parts);
-  std::array<char, 64> text{};
-  return {text.data(), std::strftime(text.data(), text.size(), format, &parts)};
-}
-
 std::int64_t milliseconds_of(std::int64_t time_ns) { return time_ns / 1'000'000 % 1000; }
 
 // `fields` is empty or ends in a comma.
 std::string service_line(std::int64_t time_ns, std::string_view level, std::string_view service,
                          std::string_view fields, std::string_view message) {
   return fmt::format(R"({{"timestamp":"{}.{:03}Z","level":"{}","service":"{}",{}"message":"{}"}})",
-                     time_text(time_ns, "%Y-%m-%dT%H:%M:%S"), milliseconds_of(time_ns), level,
-                     service, fields, message);
+                     event::format_time(time_ns, "%Y-%m-%dT%H:%M:%S"), milliseconds_of(time_ns),
+                     level, service, fields, message);
 }
 
 // A line of a request whose length is not known yet.
@@ -129,8 +122,8 @@ std::string DemoLogs::nginx(std::int64_t time_ns) {
   const int code = path == "/api/v1/orders" && order_fails() ? 504 : status();
   const std::uint64_t bytes = 100 + below(20'000);
   return fmt::format(R"(10.0.3.{} - - [{}] "{} {} HTTP/1.1" {} {} "-" "{}")", client,
-                     time_text(time_ns, "%d/%b/%Y:%H:%M:%S +0000"), method, path, code, bytes,
-                     one_of(kAgents));
+                     event::format_time(time_ns, "%d/%b/%Y:%H:%M:%S +0000"), method, path, code,
+                     bytes, one_of(kAgents));
 }
 
 std::vector<DemoLine> DemoLogs::request(std::int64_t end_ns) {
@@ -204,7 +197,7 @@ std::vector<DemoLine> DemoLogs::request(std::int64_t end_ns) {
 }
 
 std::string DemoLogs::postgres_stamp(std::int64_t time_ns) {
-  return fmt::format("{}.{:03} UTC [{}]", time_text(time_ns, "%Y-%m-%d %H:%M:%S"),
+  return fmt::format("{}.{:03} UTC [{}]", event::format_time(time_ns, "%Y-%m-%d %H:%M:%S"),
                      milliseconds_of(time_ns), 4000 + below(40));
 }
 
@@ -220,8 +213,8 @@ std::string DemoLogs::postgres(std::int64_t time_ns) {
 }
 
 std::string DemoLogs::redis(std::int64_t time_ns) {
-  const std::string stamp = fmt::format("1:M {}.{:03}", time_text(time_ns, "%d %b %Y %H:%M:%S"),
-                                        milliseconds_of(time_ns));
+  const std::string stamp = fmt::format(
+      "1:M {}.{:03}", event::format_time(time_ns, "%d %b %Y %H:%M:%S"), milliseconds_of(time_ns));
   if (below(10) == 0)
     return fmt::format("{} # WARNING: used memory {} MB is near maxmemory", stamp,
                        900 + below(120));

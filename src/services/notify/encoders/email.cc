@@ -6,9 +6,8 @@
 #include <absl/strings/str_replace.h>
 
 #include <algorithm>
-#include <array>
-#include <ctime>
 
+#include "data/event/time/time_format.h"
 #include "platform/base/ascii.h"
 #include "platform/base/utf8.h"
 #include "platform/config/receiver_values.h"
@@ -50,15 +49,6 @@ std::string mailbox_text(const std::string& setting) {
   const bool is_plain =
       std::ranges::all_of(name, [](char c) { return base::is_alphanumeric(c) || c == ' '; });
   return absl::StrCat(is_plain ? name : encoded_words(name), " <", mailbox.address, ">");
-}
-
-// The program never leaves the C locale, so the names are English.
-std::string mail_date(std::int64_t ns) {
-  const std::time_t seconds = ns / 1'000'000'000;
-  std::tm parts{};
-  ::gmtime_r(&seconds, &parts);
-  std::array<char, 64> text{};
-  return {text.data(), std::strftime(text.data(), text.size(), "%a, %d %b %Y %T +0000", &parts)};
 }
 
 // Its headers and its body.
@@ -109,7 +99,7 @@ Bodies encode_email(const Envelope& envelope) {
   header("From", mailbox_text(receiver.from));
   header("To", absl::StrJoin(recipients, ",\r\n "));
   header("Subject", subject_of(digest));
-  header("Date", mail_date(envelope.message.created_ns));
+  header("Date", event::format_time(envelope.message.created_ns, "%a, %d %b %Y %T +0000"));
   header("Message-ID", absl::StrCat("<", stable_hash(envelope.message.id), ".", receiver.name, "@",
                                     sender.substr(sender.find('@') + 1), ">"));
   header("Auto-Submitted", "auto-generated");
