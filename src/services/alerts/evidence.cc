@@ -6,6 +6,7 @@
 #include <utility>
 #include <variant>
 
+#include "platform/base/text.h"
 #include "query/engine/logql/translate.h"
 #include "query/logql/labels/labels.h"
 #include "query/logql/syntax/printer.h"
@@ -40,12 +41,8 @@ struct KnownLabels {
 logql::Matcher key_matcher(const std::string& name, const std::string& value) {
   const std::optional<std::string_view> start = start_of_cut_key(value);
   if (!start) return {name, logql::MatchOp::kEqual, value};
-  std::string regex = "(?s)";
-  for (const char c : *start) {
-    if (std::string_view(R"(\.+*?()|[]{}^$)").find(c) != std::string_view::npos) regex += '\\';
-    regex += c;
-  }
-  return {name, logql::MatchOp::kRegex, regex + ".*"};
+  const std::string regex = "(?s)" + base::backslashed(*start, R"(\.+*?()|[]{}^$)") + ".*";
+  return {name, logql::MatchOp::kRegex, regex};
 }
 
 void add_label_filter(logql::Matcher matcher, logql::LogQuery& logs) {

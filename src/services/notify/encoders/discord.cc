@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "platform/base/ascii.h"
+#include "platform/base/text.h"
 #include "services/notify/digest.h"
 #include "services/notify/encoders/encoder.h"
 #include "services/notify/text.h"
@@ -13,15 +14,6 @@ namespace lynxdb::notify {
 namespace {
 
 constexpr std::size_t kDiscordDescriptionBytesMax = 4096;
-
-std::string markdown_escaped(std::string_view text) {
-  std::string escaped;
-  for (const char c : text) {
-    if (std::string_view("\\*_~`|<>").find(c) != std::string_view::npos) escaped += '\\';
-    escaped += c;
-  }
-  return escaped;
-}
 
 // A code block has no escapes, so backticks are kept from forming a fence.
 std::string code_block(const std::string& text) {
@@ -62,7 +54,8 @@ Bodies encode_discord(const Envelope& envelope) {
   const bool embeds_link = !chosen.link.empty() && is_embeddable(chosen.link);
   if (!chosen.link.empty() && !embeds_link)
     out.member("content", "Open the search: <" + chosen.link + ">");
-  out.name("embeds").begin_array().begin_object().member("title", markdown_escaped(chosen.title));
+  const std::string title = base::backslashed(chosen.title, "\\*_~`|<>");  // Against Markdown.
+  out.name("embeds").begin_array().begin_object().member("title", title);
   if (embeds_link) out.member("url", chosen.link);
   out.member("color", embed_color(chosen.tone)).member("description", description);
   write_labels(out, "footer", {{"text", chosen.footer}});
