@@ -8,13 +8,13 @@
 #include <yaml-cpp/parser.h>
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <optional>
 #include <set>
 #include <sstream>
 #include <utility>
 
+#include "data/event/parse/json_escapes.h"
 #include "platform/base/suggest.h"
 #include "platform/base/utf8.h"
 
@@ -32,10 +32,7 @@ std::string_view take_line(std::string_view& text) {
 
 // The value of a leading \uXXXX, or 0.
 unsigned escaped_code_unit(std::string_view text) {
-  unsigned unit = 0;
-  if (text.size() >= 6 && text.starts_with("\\u"))
-    std::from_chars(&text[2], &text[5] + 1, unit, 16);
-  return unit;
+  return static_cast<unsigned>(std::max(event::json_code_unit(text.begin(), text.end()), 0));
 }
 
 // JSON writes characters above U+FFFF as surrogate pairs, which yaml-cpp rejects.
