@@ -1,12 +1,11 @@
 #include "query/expression/patterns/regex_words.h"
 
-#include <utf8proc.h>
-
 #include <algorithm>
 #include <map>
 #include <set>
 
 #include "platform/base/utf8.h"
+#include "platform/base/utf8_decoding.h"
 #include "platform/base/utf8_encoding.h"
 #include "query/execution/interrupted.h"
 #include "query/expression/functions/unicode_case.h"
@@ -25,12 +24,9 @@ constexpr std::size_t kLetterAtomsMax = 256;
 template <typename Visit>
 void for_each_wide_character(std::string_view text, Visit visit) {
   while (!text.empty()) {
-    utf8proc_int32_t code = 0;
-    const auto* bytes = reinterpret_cast<const utf8proc_uint8_t*>(text.data());
-    const utf8proc_ssize_t read = utf8proc_iterate(bytes, std::ssize(text), &code);
-    const std::size_t size = read > 0 ? static_cast<std::size_t>(read) : 1;
+    const auto [code, size] = base::first_character(text);
     if (size > 1) visit(static_cast<std::uint32_t>(code), text.substr(0, size));
-    text.remove_prefix(size);
+    text.remove_prefix(std::max<std::size_t>(size, 1));
   }
 }
 
