@@ -96,10 +96,6 @@ bool can_be_renamed(const alerts::Rule& rule) {
   return !rule.is_recording() && rule.shared_name.empty();
 }
 
-bool has_rule_named(const std::vector<alerts::Rule>& rules, const std::string& name) {
-  return std::ranges::find(rules, name, &alerts::Rule::name) != rules.end();
-}
-
 }  // namespace
 
 std::set<std::string> follow_renames(const Proposal& proposal, const metadata::Record& group,
@@ -112,13 +108,14 @@ std::set<std::string> follow_renames(const Proposal& proposal, const metadata::R
   if (!before) return moved;
   std::set<std::string> taken;
   for (const alerts::Rule& gone : *before) {
-    if (has_rule_named(rules, gone.name)) continue;
+    if (std::ranges::contains(rules, gone.name, &alerts::Rule::name)) continue;
     if (const metadata::RecordPtr names =
             proposal.after.find(alerts::kFormerNamesKind, state_name(gone), group.audience))
       effects.records.push_back(removal_of(*names));
     const auto heir = std::ranges::find_if(rules, [&](const alerts::Rule& rule) {
       return rule.query.text == gone.query.text && can_be_renamed(rule) &&
-             !taken.contains(rule.name) && !has_rule_named(*before, rule.name);
+             !taken.contains(rule.name) &&
+             !std::ranges::contains(*before, rule.name, &alerts::Rule::name);
     });
     if (heir == rules.end() || !can_be_renamed(gone)) continue;
     taken.insert(heir->name);
