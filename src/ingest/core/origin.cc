@@ -58,8 +58,7 @@ Result<event::ParserOptions> parser_options(const Origin& origin, const IngestLi
   options.oldest_guess_ns = kept.count() > 0 ? expiry_ns - kept.count() : 0;
   if (!origin.index.empty()) options.oldest_ns = options.oldest_guess_ns;
   options.time_fields = origin.time_fields;
-  options.time_fields.insert(options.time_fields.end(), limits.time_fields.begin(),
-                             limits.time_fields.end());
+  options.time_fields.append_range(limits.time_fields);
   const auto set = [](std::optional<std::string>& to, const std::string& value) {
     if (!value.empty()) to = value;
   };

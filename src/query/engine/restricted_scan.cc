@@ -533,8 +533,7 @@ Result<SourcePtr> open_restricted(
   // The store applies the query's filters, so the query may never see their fields. Whether they
   // exist only in hidden rows must not show, so they all count as known.
   for (const ScanFilter& filter : request.filters)
-    restriction.known_fields.insert(restriction.known_fields.end(), filter.fields.begin(),
-                                    filter.fields.end());
+    restriction.known_fields.append_range(filter.fields);
 
   if (std::ranges::any_of(grants, [](const ScanGrant& grant) { return !grant.hide.empty(); })) {
     for (const ScanGrant& grant : grants) restriction.grants.push_back({HiddenFields(grant.hide)});
@@ -566,8 +565,7 @@ Result<SourcePtr> open_restricted(
   SourcePtr source = TRY(open(request));
   // Nor does the query see the rows behind summaries and cached groups.
   if (const RemoteGroups* groups = source->remote_groups(); groups && groups->is_on_this_node())
-    restriction.known_fields.insert(restriction.known_fields.end(), request.fields.begin(),
-                                    request.fields.end());
+    restriction.known_fields.append_range(request.fields);
   return SourcePtr(std::make_shared<RestrictedSource>(std::move(source), std::move(restriction)));
 }
 

@@ -104,8 +104,7 @@ Result<Response> run_query(Api& api, queries::QueryContext& context, const Query
         page, running->result_type(),
         queries::timechart_interval(*query, *running, bounds, context.now_ns())));
     set_view_result_type(*query, data);
-    for (std::string& hint : queries::unsearched_index_hints(api.queries, context, *query, bounds))
-      hints.push_back(std::move(hint));
+    hints.append_range(queries::unsearched_index_hints(api.queries, context, *query, bounds));
     return data_response(data, context.meta_json(hints));
   }
   Response response;

@@ -119,8 +119,7 @@ void remember_period(const Alert& alert, State& state) {
 std::vector<TimeRange> begin_replay(const Step& step) {
   const Rule& rule = step.rule;
   State& state = step.state;
-  for (const TimeRange& ticks : std::exchange(state.stale_ticks, {}))
-    state.replaying.push_back(ticks);
+  state.replaying.append_range(std::exchange(state.stale_ticks, {}));
   // Replays may have failed for a long time, and `reported` reaches back only this far.
   forget_before(step, rule.tick_after(state.tick_ns - rule.late_ns - kHourNs), state.replaying);
   std::vector<TimeRange> wanted;

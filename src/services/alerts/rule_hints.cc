@@ -133,8 +133,7 @@ std::vector<std::string> rule_warnings(const Rule& rule) {
   const std::vector<query::Shape> shapes = query::shapes_along(main, main.sources, ctes.lookup());
   std::vector<std::string> warnings;
   for (std::size_t i = 0; i < main.commands.size(); ++i)
-    for (std::string& hint : query::missing_column_hints(main.commands[i], shapes[i]))
-      warnings.push_back(std::move(hint));
+    warnings.append_range(query::missing_column_hints(main.commands[i], shapes[i]));
   if (rule.is_recording()) return warnings;
   if (std::string hint = absence_hint(main, CountTest::kZero); !hint.empty())
     warnings.push_back(std::move(hint));

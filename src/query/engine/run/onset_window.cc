@@ -64,8 +64,7 @@ Result<> find_rise(const spl2::FacetsCommand& command, const Rereading& parts,
 
 Result<Reading> with_commands(Reading reading, const std::string& text) {
   const spl2::Query query = TRY(read_shard_text(text, base::kNewestFeatureLevel));
-  reading.commands.insert(reading.commands.end(), query.main->commands.begin(),
-                          query.main->commands.end());
+  reading.commands.append_range(query.main->commands);
   return reading;
 }
 

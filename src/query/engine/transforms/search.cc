@@ -39,8 +39,7 @@ void collect_literals(const spl2::SearchExpr& expr, std::vector<std::string>& ou
   if (!is_text(expr.kind)) return;
   const spl2::SearchPattern& term = expr.values.front();
   if (needs_decoding(term)) {
-    for (std::string& literal : prefilter_literals(term, expr.kind))
-      out.push_back(std::move(literal));
+    out.append_range(prefilter_literals(term, expr.kind));
     return;
   }
   for (const std::string& piece : term.pieces)

@@ -88,8 +88,7 @@ Result<config::AddressGuard> allow_url(std::span<const Allowlist> lists, const c
     if (!has_allowed_name(list.hosts, url.host) && !has_allowed_name(list.hosts, with_port))
       continue;
     is_listed = true;
-    guard.networks.insert(guard.networks.end(), list.guard.networks.begin(),
-                          list.guard.networks.end());
+    guard.networks.append_range(list.guard.networks);
     guard.uses_proxy |= list.guard.uses_proxy;
     // An address that is listed as a host needs no network.
     if (address && (std::ranges::contains(list.hosts, url.host) ||
@@ -163,8 +162,7 @@ Result<> apply_allowlists(std::vector<Allowlist> lists,
     if (!receiver.guard) receiver.guard = own;
     if (own == *receiver.guard) continue;
     are_alike = false;
-    receiver.guard->networks.insert(receiver.guard->networks.end(), own.networks.begin(),
-                                    own.networks.end());
+    receiver.guard->networks.append_range(own.networks);
   }
   if (are_alike || !has_name) return {};
   return Error{ErrorCode::kForbidden, "the urls are allowed to reach different networks",
