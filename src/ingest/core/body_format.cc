@@ -5,7 +5,7 @@
 #include <array>
 #include <optional>
 
-#include "data/event/parse/json_reader.h"
+#include "data/event/parse/json_containers.h"
 #include "platform/base/suggest.h"
 #include "platform/base/text.h"
 #include "platform/base/utf8.h"
@@ -14,7 +14,6 @@ namespace lynxdb::ingest {
 namespace {
 
 using event::Format;
-using event::JsonReader;
 
 bool is_valid_utf8(std::string_view text) {
   return simdjson::validate_utf8(text.data(), text.size());
@@ -23,15 +22,6 @@ bool is_valid_utf8(std::string_view text) {
 std::string_view trimmed(std::string_view text) {
   if (text.starts_with(base::kByteOrderMark)) text.remove_prefix(base::kByteOrderMark.size());
   return base::trim_start(text, base::kBlanksAndNewlines);
-}
-
-// One JSON value and nothing behind it.
-bool is_one_value(std::string_view text) {
-  JsonReader reader(text);
-  reader.skip_spaces();
-  if (!reader.skip_value()) return false;
-  reader.skip_spaces();
-  return reader.at_end();
 }
 
 Error invalid_json(std::string message) {
@@ -45,7 +35,7 @@ Result<BodyPlan> plan_json(std::string_view body, bool declared) {
   if (text.empty()) return plan;
   if (text.front() == '[') {
     // Text that is not UTF-8 is checked by the parser, element by element.
-    const bool is_valid = !is_valid_utf8(text) || is_one_value(text);
+    const bool is_valid = !is_valid_utf8(text) || event::is_one_value(text);
     if (!is_valid && declared) return invalid_json("the body is not a valid JSON array");
     if (!is_valid) plan.format = Format::kAuto;
     return plan;
@@ -55,8 +45,8 @@ Result<BodyPlan> plan_json(std::string_view body, bool declared) {
   const bool may_be_object =
       next == std::string_view::npos || text[next] == '"' || text[next] == '}';
   if (text.front() == '{' && (may_be_object || declared)) {
-    plan.is_one_document =
-        text.find('\n') != std::string_view::npos && is_valid_utf8(text) && is_one_value(text);
+    plan.is_one_document = text.find('\n') != std::string_view::npos && is_valid_utf8(text) &&
+                           event::is_one_value(text);
     // Nobody said that all lines are objects.
     if (!declared && !plan.is_one_document) plan.format = Format::kAuto;
     return plan;

@@ -36,4 +36,19 @@ bool read_json_members(JsonReader& in, ReadValue read_value) {
   });
 }
 
+// Whether `read(reader)` succeeds and reads all of `text` but the spaces around it.
+template <typename Read>
+bool read_whole_json(std::string_view text, Read read) {
+  JsonReader in(text);
+  in.skip_spaces();
+  if (!read(in)) return false;
+  in.skip_spaces();
+  return in.at_end();
+}
+
+// One JSON value and nothing behind it.
+inline bool is_one_value(std::string_view text) {
+  return read_whole_json(text, [](JsonReader& in) { return in.skip_value(); });
+}
+
 }  // namespace lynxdb::event

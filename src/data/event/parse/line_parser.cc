@@ -4,6 +4,7 @@
 
 #include "data/event/parse/clf.h"
 #include "data/event/parse/flow_record.h"
+#include "data/event/parse/json_containers.h"
 #include "data/event/parse/json_reader.h"
 #include "data/event/parse/message_level.h"
 #include "data/event/parse/text.h"
@@ -24,14 +25,6 @@ char first_visible(std::string_view line) {
 
 // Whether an object can start with this: most lines that are no JSON are told by one byte.
 bool may_be_object(std::string_view text) { return first_visible(text) == '{'; }
-
-bool is_one_value(std::string_view text) {
-  JsonReader in(text);
-  in.skip_spaces();
-  if (!in.skip_value()) return false;
-  in.skip_spaces();
-  return in.at_end();
-}
 
 // The JSON object that ends the first line, or else the text, behind a space, a tab or syslog's
 // `@cee:`.

@@ -64,16 +64,6 @@ std::string_view take_json_value(event::JsonReader& in, int depth) {
   return skip_json_value(in, depth) ? std::string_view(begin, in.position()) : std::string_view();
 }
 
-// Whether `read(reader)` succeeds and reads all of `text` but the spaces around it.
-template <typename Read>
-bool read_whole_json(std::string_view text, Read read) {
-  event::JsonReader in(text);
-  in.skip_spaces();
-  if (!read(in)) return false;
-  in.skip_spaces();
-  return in.at_end();
-}
-
 // The one value that `text` holds, without the spaces around it.
 std::optional<std::string_view> only_value(std::string_view text) {
   std::string_view value;
@@ -81,7 +71,7 @@ std::optional<std::string_view> only_value(std::string_view text) {
     value = take_json_value(in, 0);
     return !value.empty();
   };
-  return read_whole_json(text, read) ? std::optional(value) : std::nullopt;
+  return event::read_whole_json(text, read) ? std::optional(value) : std::nullopt;
 }
 
 }  // namespace
@@ -123,7 +113,7 @@ std::optional<std::vector<JsonMember>> json_members(std::string_view text) {
       return !members.back().value.empty();
     });
   };
-  if (!read_whole_json(text, read)) return std::nullopt;
+  if (!event::read_whole_json(text, read)) return std::nullopt;
   return members;
 }
 
@@ -133,7 +123,7 @@ std::optional<std::vector<std::string_view>> json_elements(std::string_view text
     return event::read_json_elements(
         in, [&] { return !elements.emplace_back(take_json_value(in, 1)).empty(); });
   };
-  if (!read_whole_json(text, read)) return std::nullopt;
+  if (!event::read_whole_json(text, read)) return std::nullopt;
   return elements;
 }
 
