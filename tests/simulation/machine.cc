@@ -103,7 +103,9 @@ Result<> Machine::start_services(Node& node) {
   start.must_stop = [&node] { return node.must_stop; };
   TRY(disk_.create_directories(kDataDirectory));
   TRY(node.core->start(nullptr, start, node.progress));
+  // Both at once: if it is killed before it serves, the next start must succeed without the flag.
   expects_log_damage_ = false;
+  last_error_.clear();
   const services::ServiceParts& parts = node.parts.emplace(node.core->api().service_parts({}));
   node.api.emplace(node.core->api().server_parts(start.version));
   node.linger.emplace(base::real_clock(), small_crowd_linger(),
