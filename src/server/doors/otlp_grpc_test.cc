@@ -226,7 +226,9 @@ TEST(GrpcAcceptor, CountsBytesOnlyWhenAskedAndAlsoThoseThatWereRead) {
     std::this_thread::sleep_for(60ms);
     EXPECT_EQ(counts, 2 * (round - 1));
     acceptor.count_bytes();
-    while (counts < 2 * round) std::this_thread::sleep_for(1ms);
+    for (int waits = 0; waits < 20'000 && counts < 2 * round; ++waits)
+      std::this_thread::sleep_for(1ms);
+    ASSERT_EQ(counts, 2 * round);
     EXPECT_EQ(total, round == 1 ? 1U : 2U);  // A closed connection holds no memory.
   }
   ::close(client);
