@@ -87,6 +87,7 @@ paths:
         - $ref: "#/components/parameters/X-Multiline"
         - $ref: "#/components/parameters/X-LynxDB-Part"
         - $ref: "#/components/parameters/X-LynxDB-Clock-Jump"
+        - $ref: "#/components/parameters/X-LynxDB-Return-Oversized"
         - $ref: "#/components/parameters/X-LynxDB-Batch-Id"
         - $ref: "#/components/parameters/Idempotency-Key"
       requestBody:
@@ -132,6 +133,7 @@ paths:
         - $ref: "#/components/parameters/X-Multiline"
         - $ref: "#/components/parameters/X-LynxDB-Part"
         - $ref: "#/components/parameters/X-LynxDB-Clock-Jump"
+        - $ref: "#/components/parameters/X-LynxDB-Return-Oversized"
         - $ref: "#/components/parameters/X-LynxDB-Batch-Id"
         - $ref: "#/components/parameters/Idempotency-Key"
       requestBody:
@@ -4370,6 +4372,11 @@ components:
       in: header
       description: Marks the body as part of a larger input, so its first line is not a table header.
       schema: {type: string}
+    X-LynxDB-Return-Oversized:
+      name: X-LynxDB-Return-Oversized
+      in: header
+      description: Any value adds `oversized` to the response, or to the `details` of its error. Ignored for `format=exact`.
+      schema: {type: string}
     X-LynxDB-Clock-Jump:
       name: X-LynxDB-Clock-Jump
       in: header
@@ -4742,6 +4749,11 @@ components:
               index: {type: integer}
               code: {type: string}
               message: {type: string}
+        oversized:
+          description: With `X-LynxDB-Return-Oversized`, the text of every event that exceeds
+            `ingest.max_line_bytes` or `ingest.max_fields_per_event`. Missing if there is none.
+          type: array
+          items: {type: string}
 
     LookupTable:
       type: object

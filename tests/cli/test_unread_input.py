@@ -145,6 +145,20 @@ def test_a_follower_keeps_lines_with_too_many_fields_until_the_server_takes_them
     assert server.query("| sort width | table width") == [{"width": width} for width in sorted(widths)]
 
 
+@pytest.mark.deployment(settings={"retention": 0, "ingest.max_fields_per_event": 20})
+def test_a_follower_keeps_wide_lines_among_multiline_events_and_many_rejections(client, server):
+    trace = "2026-01-15 10:00:00 ERROR failed\n\tat a.B.c(B.java:1)\n"
+    wide = "".join(json.dumps({"line": line, **{f"f{n}": n for n in range(25)}}) + "\n" for line in range(120))
+    client.write({"a.log": (trace * 200 + wide + trace).encode()}, "logs")
+    code, said = follow_until(client, server, "the traces", lambda: server.count("*") == 201)
+    assert code == 1 and "120 lines are too long for the server" in said and "0 rejected" in said, said
+    (client.home / "logs/a.log").unlink()
+    server.restart({"ingest.max_fields_per_event": 100})
+    code, said = follow_until(client, server, "all lines", lambda: server.count("*") == 321)
+    assert code == 0, said
+    assert server.query("f0=0 | stats count, dc(line) as lines") == [{"count": 120, "lines": 120}]
+
+
 @KEEP_ALL
 def test_a_follower_ends_with_1_while_a_file_is_damaged(client, server):
     client.write({"a.gz": gzip.compress(LINE)[:12], "b.log": LINE}, "logs")

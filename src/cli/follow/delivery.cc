@@ -9,9 +9,6 @@
 #include <vector>
 
 #include "data/event/parse/event_starts.h"
-#include "data/input/nul_runs.h"
-#include "platform/base/numbers.h"
-#include "platform/base/text.h"
 #include "platform/client/retry.h"
 #include "platform/client/server_error.h"
 #include "query/output/number_text.h"
@@ -33,35 +30,13 @@ std::size_t middle_of_batch(std::string_view text, bool is_level_10) {
                                               : text.rfind('\n', text.size() - 2) + 1;
 }
 
-// The lines of `text` that are longer than `bytes_max`, without their line ends.
-std::vector<std::string_view> lines_over(std::string_view text, std::size_t bytes_max) {
-  std::vector<std::string_view> lines;
-  while (!text.empty()) {
-    const std::string_view line = base::take_line(text);
-    if (line.size() > bytes_max && !event::is_blank(line)) lines.push_back(line);
-  }
-  return lines;
-}
-
-// Only the message tells them from lines that no setting lets in, as with a huge source type.
-// The server counts events, so they can be found only if each line is one.
-std::vector<std::string_view> lines_with_too_many_fields(std::string_view text,
-                                                         const BatchSender::Outcome& outcome) {
-  std::vector<std::string_view> found;
-  const std::vector<std::string_view> events = lines_over(text, 0);
-  if (events.size() != outcome.accepted + outcome.refused) return found;
-  for (const BatchSender::RefusedLine& line : outcome.lines)
-    if (line.message.contains("ingest.max_fields_per_event") && line.number <= events.size())
-      found.push_back(events[line.number - 1]);
-  return found;
-}
-
 }  // namespace
 
 FollowDelivery::FollowDelivery(Options options)
     : options_(std::move(options)),
       client_(options_.client),
-      sender_(client_, {.labels = {}, .retry_max = options_.request_max}) {}
+      sender_(client_,
+              {.labels = {}, .retry_max = options_.request_max, .returns_oversized = true}) {}
 
 std::optional<FollowDelivery::Failure> FollowDelivery::attempt(const follow::Batch& batch) {
   const std::pair counted(accepted_, rejected_);
@@ -90,23 +65,9 @@ std::optional<FollowDelivery::Failure> FollowDelivery::attempt_part(const follow
   BatchSender::Attempt sent = sender_.attempt(lines, nullptr, {});
   if (!sent.response.has_value()) return Failure{.reason = sent.response.error().message};
   if (sent.is_committed) {
-    const std::size_t bytes_max =
-        base::to_number<std::size_t>(sent.response->header("x-lynxdb-max-line-bytes")).value_or(0);
     Result<BatchSender::Outcome> outcome = sender_.send(lines, std::move(sent));
     if (!outcome.has_value()) return std::nullopt;
-    // The server measures a line after it has made it UTF-8.
-    const std::optional<std::string> repaired =
-        bytes_max > 0 ? input::repaired_lines(text) : std::nullopt;
-    const std::string_view measured = repaired ? *repaired : text;
-    std::vector<std::string_view> too_long;
-    if (bytes_max > 0) too_long = lines_over(measured, bytes_max);
-    // The first line may be an array, whose elements were stored.
-    const bool is_first_rejected = !outcome->lines.empty() && outcome->lines[0].number == 1 &&
-                                   outcome->lines[0].code == "EVENT_TOO_LARGE";
-    if (!too_long.empty() && !is_first_rejected &&
-        event::is_blank({measured.data(), too_long[0].data()}))
-      too_long.erase(too_long.begin());
-    if (outcome->refused > 0) too_long.append_range(lines_with_too_many_fields(measured, *outcome));
+    const std::vector<std::string>& too_long = outcome->oversized;
     for (std::size_t i = 0; i < too_long.size(); ++i)
       if (auto failure = keep_long_line(batch, fmt::format("{}-{}", id, i), too_long[i]))
         return failure;

@@ -57,6 +57,7 @@ std::optional<BatchSender::Outcome> outcome_of(const client::Response& response,
   outcome.refused = *refused;
   outcome.accepted = *accepted;
   outcome.lines = refused_lines(object["errors"], batch);
+  outcome.oversized = object["oversized"].texts();
   outcome.hints = root["meta"]["hints"].texts();
   return outcome;
 }
@@ -138,6 +139,8 @@ client::Request BatchSender::request_for(const LineBatch& batch, std::string& en
   request.headers.emplace_back("X-LynxDB-Batch-Id", !batch.id.empty() ? batch.id
                                                     : batch_id_       ? batch_id_(batch)
                                                                       : new_batch_id());
+  if (options_.returns_oversized) request.headers.emplace_back("X-LynxDB-Return-Oversized", "true");
+  request.response_bytes_max += 6 * batch.body.size();  // JSON may escape each of those bytes.
   if (compress_) request.headers.emplace_back("Content-Encoding", "gzip");
   request.body = compress_ || is_bundle ? std::string_view(encoded) : std::string_view(batch.body);
   return request;
@@ -217,6 +220,7 @@ Result<BatchSender::Outcome> BatchSender::send_halves(const LineBatch& batch) {
   outcome.refused += rest.refused;
   outcome.lines.insert(outcome.lines.end(), rest.lines.begin(), rest.lines.end());
   outcome.hints.insert(outcome.hints.end(), rest.hints.begin(), rest.hints.end());
+  outcome.oversized.append_range(rest.oversized);
   return outcome;
 }
 

@@ -25,6 +25,7 @@ class BatchSender {
     std::chrono::milliseconds retry_max{60'000};  // For one batch.
     // Told why, once for each batch that is still being retried after a few seconds.
     std::function<void(const std::string&)> on_delay{};
+    bool returns_oversized = false;
   };
   struct RefusedLine {
     std::uint64_t number = 0;
@@ -38,6 +39,8 @@ class BatchSender {
     std::vector<RefusedLine> lines;  // The first ones.
     std::vector<std::string> hints;
     bool is_conflict = false;  // Of a bundle that has lost files: an earlier attempt was stored.
+    // If asked for: the text of each event that was refused for its size or number of fields.
+    std::vector<std::string> oversized{};
   };
 
   // The id of a batch: the same for the same batch, so that it may be sent again.

@@ -56,6 +56,7 @@ BundleParser::Part join_parts(std::vector<BundleParser::Part> parts) {
       error.line += all.chunk.counts.events + all.chunk.counts.errors;
       all.chunk.errors.push_back(std::move(error));
     }
+    all.chunk.oversized.append_range(part.chunk.oversized);
     all.chunk.counts += part.chunk.counts;
     if (part.chunk.batch.rows() == 0) continue;
     batches.push_back(std::move(part.chunk.batch));

@@ -38,6 +38,7 @@ void LineReport::add(event::ParsedChunk& chunk) {
     unparsed_.push_back(error.line + chunk_line_);
     refused_.push_back({unparsed_.back(), reason_of(error), std::move(error.message)});
   }
+  oversized_.append_range(std::exchange(chunk.oversized, {}));
   rows_ += chunk.batch.rows();
   counts_ += chunk.counts;
 }
@@ -81,6 +82,7 @@ void LineReport::refuse(const std::vector<RefusedRows>& refused, Reason reason) 
 LinesOutcome LineReport::outcome(const IngestLimits& limits) const {
   LinesOutcome outcome{
       .stored = rows_, .refused = counts_.errors, .expired = expired_, .refused_lines = refused_};
+  outcome.oversized = oversized_;
   outcome.hints = parse_hints(counts_);
   if (expired_ > 0) outcome.hints.push_back(expiry_hint(expired_, limits));
   if (unnamed_ > 0) outcome.hints.push_back(first_try_hint(unnamed_));

@@ -31,6 +31,7 @@ class LineReport {
   std::uint64_t unnamed_ = 0;
   event::ParseCounts counts_;
   std::vector<RefusedLine> refused_;
+  std::vector<std::string> oversized_;
 };
 
 }  // namespace lynxdb::ingest

@@ -171,6 +171,7 @@ Result<Reading> read_origin(const Ingester& ingester, Lines& lines) {
   const std::int64_t receipt_ns = limits.receipt_ns(ingester.clock().wall_ns());
   Reading reading{.options = TRY(parser_options(lines.origin, limits, receipt_ns))};
   reading.options.cells_max = kBatchCellsMax;
+  reading.options.returns_oversized = lines.returns_oversized;
   reading.batch_id = lines.origin.batch_id;
   reading.origin = lines.origin;
   if (lines.hints.format == kBundleFormat) {

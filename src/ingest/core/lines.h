@@ -22,6 +22,7 @@ struct Lines {
   BodyHints hints{};  // Read before store_lines returns.
   Origin origin{};
   ReserveMemory reserve{};  // Called before store_lines returns.
+  bool returns_oversized = false;
 };
 
 struct RefusedLine {
@@ -41,6 +42,7 @@ struct LinesOutcome {
   bool declared_json = false;  // The sender says that it is JSON.
   // For people: what the parser dropped, cut or kept as text.
   std::vector<std::string> hints{};
+  std::vector<std::string> oversized{};  // See event::ParsedChunk.
 };
 
 // Called once, within store_lines or later, mostly on a worker. But that all lines are stored is

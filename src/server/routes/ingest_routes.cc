@@ -40,6 +40,7 @@ void write_errors(event::JsonWriter& out, const LinesOutcome& outcome) {
     out.member("message", refused.message).end_object();
   }
   out.end_array();
+  if (!outcome.oversized.empty()) out.name("oversized").strings(outcome.oversized);
 }
 
 Response accepted(const Request& request, const LinesOutcome& outcome) {
@@ -98,25 +99,22 @@ void store(ingest::Ingester& ingester, const ExchangePtr& exchange, bool lines_o
         "send it to " + std::string(kFirehosePath) + ", which decodes its Base64 records"));
   ingest::Origin origin = origin_of(request);
   if (is_from_shipper(request)) origin.shipped_line = event::ShippedLine::kLogOrMessage;
-  ingest::LinesDone done = [exchange, &ingester](const LinesOutcome& outcome) {
-    Response response = response_to(exchange->request(), outcome);
-    // So that a sender can tell which lines were too long.
-    if (outcome.refused > 0)
-      response.headers.add("X-LynxDB-Max-Line-Bytes",
-                           std::to_string(ingester.limits().line_bytes_max));
-    exchange->respond(std::move(response));
+  ingest::LinesDone done = [exchange](const LinesOutcome& outcome) {
+    exchange->respond(response_to(exchange->request(), outcome));
   };
   ingest::observe(origin.observer, done);
-  ingest::store_lines(ingester,
-                      {.body = std::get<ingest::Body>(std::move(body)),
-                       .hints = {.type = body_type(request.headers.get("Content-Type")),
-                                 .format = format_of(request),
-                                 .lines_only = lines_only,
-                                 .is_part = !request.headers.get("X-LynxDB-Part").empty(),
-                                 .charset = charset_of(request)},
-                       .origin = std::move(origin),
-                       .reserve = memory_of(*exchange)},
-                      std::move(done));
+  ingest::store_lines(
+      ingester,
+      {.body = std::get<ingest::Body>(std::move(body)),
+       .hints = {.type = body_type(request.headers.get("Content-Type")),
+                 .format = format_of(request),
+                 .lines_only = lines_only,
+                 .is_part = !request.headers.get("X-LynxDB-Part").empty(),
+                 .charset = charset_of(request)},
+       .origin = std::move(origin),
+       .reserve = memory_of(*exchange),
+       .returns_oversized = !request.headers.get("X-LynxDB-Return-Oversized").empty()},
+      std::move(done));
 }
 
 }  // namespace

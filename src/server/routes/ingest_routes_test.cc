@@ -103,6 +103,25 @@ TEST_F(IngestTest, RefusesEventsThatAreTooLarge) {
   EXPECT_THAT(mixed.body, HasSubstr("EVENT_TOO_LARGE"));
 }
 
+TEST_F(IngestTest, ReturnsEveryOversizedEventIfAsked) {
+  config_.ingest.max_line_bytes = 1000;
+  config_.ingest.max_fields_per_event = 5;
+  const std::string asks = std::string(kJsonType) + "X-LynxDB-Return-Oversized: true\r\n";
+  const std::string wide = R"({"a":1,"b":2,"c":3,"d":4,"e":5,"f":6,"g":7})";
+  const std::string large = R"({"a":")" + std::string(2000, 'x') + "\"}";
+  std::string body = "{\"a\":1}\n";
+  for (int i = 0; i < 150; ++i) body += "broken\n";
+  body += wide + "\r\n" + large + "\n{\"a\":2}\n" + wide;
+  const std::string list = "\"oversized\":[" + json(wide);
+  EXPECT_THAT(ingest(body, asks).body,
+              HasSubstr(list + "," + json(large) + "," + json(wide) + "]"));
+  EXPECT_THAT(ingest(body, kJsonType).body, Not(HasSubstr("oversized")));
+  EXPECT_THAT(ingest("[{\"a\":1}," + wide + "]", asks).body, HasSubstr(list + "]"));
+  const RawResponse alone = ingest(wide, asks);
+  EXPECT_EQ(alone.status, 413);
+  EXPECT_THAT(alone.body, HasSubstr(list + "]"));
+}
+
 TEST_F(IngestTest, UnpacksBodiesWithinTheLimit) {
   config_.ingest.max_body_bytes = 100'000;
   const std::string gz = "Content-Encoding: gzip\r\n";

@@ -420,6 +420,7 @@ void BatchAssembler::end_unfit_row() {
   UnfitRow& unfit = unfit_rows_.emplace_back();
   unfit.row = static_cast<std::uint32_t>(rows_);
   if (excess_ == Excess::kFields) {
+    is_too_wide_ = true;
     unfit.why = "the event has more than " + std::to_string(options_.fields_max) +
                 " fields; send fewer, or raise ingest.max_fields_per_event";
   } else if (excess_ == Excess::kNameBytes) {

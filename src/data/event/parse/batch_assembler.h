@@ -226,6 +226,8 @@ class BatchAssembler {
   }
   // Since begin_chunk; ascending.
   std::vector<UnfitRow> take_unfit_rows() { return std::exchange(unfit_rows_, {}); }
+  // Whether a row has exceeded ParserOptions::fields_max since the last call.
+  bool take_too_wide() { return std::exchange(is_too_wide_, false); }
 
   // Memory for strings that are not in the chunk as they are; becomes an owner of the columns.
   Arena& arena();
@@ -353,6 +355,7 @@ class BatchAssembler {
   std::size_t new_columns_ = 0;           // Those of touched_ that the chunk lacks.
   std::vector<ValueView> list_elements_;  // Of the current row.
   Excess excess_ = Excess::kNone;
+  bool is_too_wide_ = false;
   std::vector<UnfitRow> unfit_rows_;
 
   Speaker speaker_ = Speaker::kNobody;

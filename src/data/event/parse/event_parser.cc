@@ -161,6 +161,10 @@ struct EventParser::Impl {
   std::string_view lines_of_array(std::string_view text);
   std::string_view without_carriage_returns(const EventStarts::Event& event);
   bool parse_one(std::string_view line, std::uint64_t number, ChunkReport& report);
+  void note_if_too_wide(std::string_view text, ChunkReport& report) {
+    if (options.returns_oversized && line_parser.assembler().take_too_wide())
+      report.oversized.emplace_back(text.substr(0, text.find_last_not_of("\r\n") + 1));
+  }
 
   const Projection wanted;  // `options` may read more.
   ParserOptions options;
@@ -304,6 +308,7 @@ ParsedChunk EventParser::Impl::parse(std::string_view lines, const Column::Owner
   chunk.counts.unknown_zones = line_parser.take_unknown_zones();
   chunk.counts.dateless_times = line_parser.take_dateless_times();
   chunk.errors = std::move(report.errors);
+  chunk.oversized = std::move(report.oversized);
   if (!unfit.empty()) refuse_unfit_rows(std::move(unfit), chunk);
   return chunk;
 }
@@ -409,6 +414,7 @@ std::string_view EventParser::Impl::parse_lines(std::string_view lines, bool may
       p = parse_next(p, end, !try_first, number, report);
       continue;
     }
+    note_if_too_wide({p, next}, report);
     last_event = std::exchange(p, next);
     ++number;
     ++report.counts.events;
@@ -446,6 +452,7 @@ const char* EventParser::Impl::parse_next(const char* p, const char* end, bool t
   follow_clocks(p);
   if (try_layouts && knows_layouts && line_end != nullptr && may_match(line) &&
       layout_path.append_line(p) != nullptr) {
+    note_if_too_wide(line, report);
     ++number;
     ++report.counts.events;
     return next;
@@ -464,6 +471,7 @@ bool EventParser::Impl::parse_one(std::string_view line, std::uint64_t number,
     report.add_error(number, "EVENT_TOO_LARGE",
                      "the event is longer than " + std::to_string(bytes_max) +
                          " bytes; raise ingest.max_line_bytes");
+    if (options.returns_oversized) report.oversized.emplace_back(line);
     return false;
   }
   if (!may_match(line)) {
@@ -471,6 +479,7 @@ bool EventParser::Impl::parse_one(std::string_view line, std::uint64_t number,
     return false;
   }
   line_parser.parse_line(line, number, report);
+  note_if_too_wide(line, report);
   return line_parser.was_document();
 }
 

@@ -69,6 +69,7 @@ struct ParserOptions {
   bool joins_lines = true;
   // Labels are limited in length, and chunks say what ingest needs to choose partitions.
   bool is_for_storage = false;
+  bool returns_oversized = false;  // In ParsedChunk::oversized.
   ShippedLine shipped_line = ShippedLine::kNone;
   bool keeps_long_lines = true;  // See longest_line_bytes().
   // Every line is an envelope that a protocol made, so its names are not those of an event.
@@ -147,6 +148,8 @@ struct ParsedChunk {
   // The events among `errors` that exceed a limit on fields, numbered as if they had kept their
   // rows; ascending.
   std::vector<std::uint32_t> unfit_rows{};
+  // The text of every event that a higher limit on bytes or fields would let in.
+  std::vector<std::string> oversized{};
 };
 
 // What is known of a chunk besides its lines.

@@ -23,6 +23,7 @@ namespace lynxdb::event {
 struct ChunkReport {
   ParseCounts counts;
   std::vector<LineError> errors;
+  std::vector<std::string> oversized;
 
   static constexpr std::size_t kErrorsMax = 100;
   void add_error(std::uint64_t line, std::string_view code, std::string_view message);

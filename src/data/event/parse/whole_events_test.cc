@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include <string>
+#include <vector>
 
 #include "data/event/parse/parse_testing.h"
 
@@ -64,6 +65,7 @@ TEST(WholeEvents, RefuseOnlyTheEventThatExceedsALimit) {
   ParserOptions options = options_of_server();
   options.format = Format::kJson;
   options.fields_max = 50;
+  options.returns_oversized = true;
   for (const std::string& unfit :
        {wide_object(51), R"({"event":"a","fields":{")" + std::string(1025, 'n') + "\":1}}",
         R"({"event":"a","sourcetype":")" + std::string(4097, 's') + "\"}"}) {
@@ -72,6 +74,8 @@ TEST(WholeEvents, RefuseOnlyTheEventThatExceedsALimit) {
     ASSERT_EQ(chunk.errors.size(), 3U);
     EXPECT_EQ(chunk.errors[1].line, 2U);
     EXPECT_EQ(chunk.errors[1].code, "EVENT_TOO_LARGE");
+    // No setting lets the other two in.
+    EXPECT_EQ(chunk.oversized, std::vector(unfit == wide_object(51) ? 1U : 0U, unfit));
     EXPECT_EQ(chunk.counts.events, 2U);
     EXPECT_EQ(testing::fields_of(chunk.batch, 1), "n=3");
     EXPECT_EQ(chunk.batch.find("f0"), nullptr);
