@@ -136,13 +136,11 @@ void encode(const State& state, std::string& out) {
 
 Result<State> decode_state(std::string_view bytes) {
   if (bytes.size() < kFrameBytes || !bytes.starts_with(kMagic)) return corrupt("is none");
-  const std::string_view covered = bytes.substr(0, bytes.size() - sizeof(std::uint32_t));
-  const auto crc = base::ByteReader(bytes.substr(covered.size())).fixed<std::uint32_t>();
-  if (base::crc32c(covered) != crc) return corrupt("bad checksum");
-  const auto format = static_cast<std::uint8_t>(covered[kMagic.size()]);
+  if (!base::take_crc32c(bytes)) return corrupt("bad checksum");
+  const auto format = static_cast<std::uint8_t>(bytes[kMagic.size()]);
   if (format != kSingleFormat && format < kClusterFormat)
     return corrupt("unknown version " + std::to_string(format));
-  base::ByteReader in(covered.substr(kMagic.size() + sizeof(std::uint8_t)));
+  base::ByteReader in(bytes.substr(kMagic.size() + sizeof(std::uint8_t)));
   if (format >= kLeveledFormat) {
     base::ByteReader ahead = in;
     TRY(check_known(static_cast<base::FeatureLevel>(read_u32(ahead))));

@@ -127,11 +127,8 @@ Result<State> apply_delta(const State& before, std::string_view bytes) {
   constexpr std::size_t kCrcBytes = sizeof(std::uint32_t);
   if (bytes.size() <= kDeltaMagic.size() + kCrcBytes || !bytes.starts_with(kDeltaMagic))
     return bad_delta("invalid header");
-  const std::string_view covered = bytes.substr(0, bytes.size() - kCrcBytes);
-  if (base::crc32c(covered) !=
-      base::ByteReader(bytes.substr(covered.size())).fixed<std::uint32_t>())
-    return bad_delta("bad checksum");
-  base::ByteReader in(covered.substr(kDeltaMagic.size()));
+  if (!base::take_crc32c(bytes)) return bad_delta("bad checksum");
+  base::ByteReader in(bytes.substr(kDeltaMagic.size()));
   if (in.fixed<std::uint8_t>() != kDeltaFormat) return base::too_new("the manifest");
   if (in.varint() != before.version) return bad_delta("based on a different version");
   const bool with_definitions = in.fixed<std::uint8_t>() != 0;

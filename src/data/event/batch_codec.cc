@@ -35,13 +35,11 @@ struct CheckedBody {
 Result<CheckedBody> checked_body(std::string_view bytes) {
   if (bytes.size() < kFrameBytes) return corrupt("cut short");
   if (!bytes.starts_with(kMagic)) return corrupt("not an event batch");
-  const std::string_view covered = bytes.substr(0, bytes.size() - sizeof(std::uint32_t));
-  const auto crc = base::ByteReader(bytes.substr(covered.size())).fixed<std::uint32_t>();
-  if (base::crc32c(covered) != crc) return corrupt("bad checksum");
-  const auto version = static_cast<BatchVersion>(covered[kMagic.size()]);
+  if (!base::take_crc32c(bytes)) return corrupt("bad checksum");
+  const auto version = static_cast<BatchVersion>(bytes[kMagic.size()]);
   if (version < BatchVersion::kFirst || version > BatchVersion::kFractionDigits)
     return corrupt("unknown version " + std::to_string(static_cast<unsigned>(version)));
-  return CheckedBody{version, covered.substr(kMagic.size() + sizeof(version))};
+  return CheckedBody{version, bytes.substr(kMagic.size() + sizeof(version))};
 }
 
 // What columns behind this field may refer to.

@@ -70,12 +70,8 @@ Result<std::vector<Row>> decode_rows(std::string_view bytes) {
   constexpr std::size_t kNameBytesMax = 1024;
   constexpr std::uint64_t kTimeMaxS = 9'000'000'000;
   const Error damaged{ErrorCode::kCorruption, "the usage history is damaged"};
-  if (bytes.size() < kRowsMagic.size() + 4 || !bytes.starts_with(kRowsMagic)) return damaged;
-  const std::string_view covered = bytes.substr(0, bytes.size() - 4);
-  if (base::ByteReader(bytes.substr(covered.size())).fixed<std::uint32_t>() !=
-      base::crc32c(covered))
-    return damaged;
-  base::ByteReader in(covered.substr(kRowsMagic.size()));
+  if (!base::take_crc32c(bytes) || !bytes.starts_with(kRowsMagic)) return damaged;
+  base::ByteReader in(bytes.substr(kRowsMagic.size()));
   std::vector<std::string_view> names;
   std::vector<Row> rows;
   for (std::uint64_t left = in.varint(); left > 0 && !in.failed(); --left) {

@@ -9,6 +9,7 @@
 #include <sys/auxv.h>
 #endif
 
+#include "platform/base/bytes.h"
 #include "platform/base/hash.h"
 
 namespace lynxdb::base {
@@ -135,6 +136,14 @@ std::uint32_t crc32c(std::span<const std::byte> bytes, std::uint32_t seed) {
   if (has_instruction) return ~crc32c_instruction(p, bytes.size(), ~seed);
 #endif
   return ~crc32c_portable(p, bytes.size(), ~seed);
+}
+
+bool take_crc32c(std::string_view& bytes, std::uint32_t seed) {
+  ByteReader in(bytes);
+  const std::string_view covered = in.take(bytes.size() - sizeof(std::uint32_t));
+  if (in.fixed<std::uint32_t>() != crc32c(covered, seed) || in.failed()) return false;
+  bytes = covered;
+  return true;
 }
 
 }  // namespace lynxdb::base

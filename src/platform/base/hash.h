@@ -40,4 +40,7 @@ inline std::uint32_t crc32c(std::string_view bytes, std::uint32_t seed = 0) {
   return crc32c(std::as_bytes(std::span(bytes)), seed);
 }
 
+// If `bytes` end with the CRC-32C of what precedes it, removes that checksum and returns true.
+[[nodiscard]] bool take_crc32c(std::string_view& bytes, std::uint32_t seed = 0);
+
 }  // namespace lynxdb::base

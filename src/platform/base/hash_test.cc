@@ -42,5 +42,20 @@ TEST(Crc32c, IsTheSameForAllSizesAndPlacesInMemory) {
   }
 }
 
+TEST(Crc32c, IsTakenFromTheEndOnlyIfItMatches) {
+  const std::string_view whole = "123456789\x83\x92\x06\xe3";
+  for (std::size_t size = 0; size < whole.size(); ++size) {
+    std::string_view cut = whole.substr(0, size);
+    EXPECT_FALSE(take_crc32c(cut)) << size;
+    EXPECT_EQ(cut.size(), size);
+  }
+  std::string_view bytes = whole;
+  EXPECT_FALSE(take_crc32c(bytes, 1));
+  EXPECT_TRUE(take_crc32c(bytes));
+  EXPECT_EQ(bytes, "123456789");
+  bytes = whole.substr(4);
+  EXPECT_TRUE(take_crc32c(bytes, crc32c("1234")));
+}
+
 }  // namespace
 }  // namespace lynxdb::base

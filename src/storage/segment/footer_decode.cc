@@ -246,12 +246,9 @@ Result<> FooterDecoder::decode_description(RowGroup& group) {
 }
 
 Result<std::string> unpack_page(std::string_view bytes) {
-  const std::string_view content = bytes.substr(0, bytes.size() - sizeof(std::uint32_t));
-  if (base::ByteReader(bytes.substr(content.size())).fixed<std::uint32_t>() !=
-      base::crc32c(content))
-    return Error{ErrorCode::kCorruption, "bad checksum"};
-  base::ByteReader in(content);
-  const CompressedBlock block = TRY(take_compressed(in, content.size() * kDescriptionRatioMax));
+  if (!base::take_crc32c(bytes)) return Error{ErrorCode::kCorruption, "bad checksum"};
+  base::ByteReader in(bytes);
+  const CompressedBlock block = TRY(take_compressed(in, bytes.size() * kDescriptionRatioMax));
   if (in.remaining() > 0) return Error{ErrorCode::kCorruption, "wrong length"};
   std::string descriptions(block.size, '\0');
   TRY(decompress(block, descriptions.data()));

@@ -46,12 +46,9 @@ Result<replication::Checkpoints> decode_checkpoints(std::string_view bytes) {
   constexpr std::size_t kCrcBytes = sizeof(std::uint32_t);
   if (bytes.size() < kCheckpointHeader.size() + kCrcBytes || !bytes.starts_with(kCheckpointHeader))
     return Error{ErrorCode::kCorruption, "invalid header"};
-  const std::string_view covered = bytes.substr(0, bytes.size() - kCrcBytes);
-  if (base::crc32c(covered) !=
-      base::ByteReader(bytes.substr(covered.size())).fixed<std::uint32_t>())
-    return Error{ErrorCode::kCorruption, "bad checksum"};
+  if (!base::take_crc32c(bytes)) return Error{ErrorCode::kCorruption, "bad checksum"};
   replication::Checkpoints checkpoints;
-  base::ByteReader in(covered.substr(kCheckpointHeader.size()));
+  base::ByteReader in(bytes.substr(kCheckpointHeader.size()));
   while (in.remaining() > 0 && !in.failed()) {
     const metadata::PartitionId partition(in.fixed<std::uint32_t>());
     const auto [found, is_first] = checkpoints.try_emplace(partition);

@@ -28,10 +28,8 @@ Result<CompressedEvents> parse_compressed_events(std::string_view bytes) {
   constexpr std::size_t kCrcBytes = sizeof(std::uint32_t);
   if (bytes.size() < kCompressedEventsMagic.size() + kCrcBytes)
     return damaged_compressed_events("cut short");
-  const std::string_view covered = bytes.substr(0, bytes.size() - kCrcBytes);
-  const auto crc = base::ByteReader(bytes.substr(covered.size())).fixed<std::uint32_t>();
-  if (base::crc32c(covered) != crc) return damaged_compressed_events("bad checksum");
-  base::ByteReader in(covered.substr(kCompressedEventsMagic.size()));
+  if (!base::take_crc32c(bytes)) return damaged_compressed_events("bad checksum");
+  base::ByteReader in(bytes.substr(kCompressedEventsMagic.size()));
   CompressedEvents events;
   events.rows = in.varint();
   events.block = TRY(segment::take_compressed(in, std::numeric_limits<std::uint32_t>::max()));

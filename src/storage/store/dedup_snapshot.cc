@@ -52,10 +52,8 @@ Result<DedupSnapshots> read_dedup_snapshot(io::FileSystem& files, const std::str
   const std::string bytes = TRY(std::move(read));
   if (bytes.size() < kFrameBytes || !bytes.starts_with(kMagic))
     return corrupt(path, "is not a snapshot");
-  const std::string_view covered =
-      std::string_view(bytes).substr(0, bytes.size() - sizeof(std::uint32_t));
-  base::ByteReader crc(std::string_view(bytes).substr(covered.size()));
-  if (base::crc32c(covered) != crc.fixed<std::uint32_t>()) return corrupt(path, "bad checksum");
+  std::string_view covered = bytes;
+  if (!base::take_crc32c(covered)) return corrupt(path, "bad checksum");
   base::ByteReader in(covered.substr(kMagic.size()));
   const auto version = in.fixed<std::uint8_t>();
   if (version != kFirstVersion && version != kLogVersion) return corrupt(path, "unknown version");

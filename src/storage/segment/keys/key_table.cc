@@ -72,12 +72,10 @@ Result<> KeyBlock::decode(const RowGroupCodes& row_groups, std::vector<Posting>&
 }
 
 Result<std::vector<KeyBlock>> blocks_of(const KeyTable& table, std::size_t page,
-                                        std::string_view bytes) {
-  const std::string_view body = bytes.substr(0, bytes.size() - kChecksumBytes);
+                                        std::string_view body) {
   Key key = table.pages[page].first;
   // The seed tells a page from one that belongs elsewhere.
-  if (base::ByteReader(bytes.substr(body.size())).fixed<std::uint32_t>() !=
-      base::crc32c(body, static_cast<std::uint32_t>(key)))
+  if (!base::take_crc32c(body, static_cast<std::uint32_t>(key)))
     return damaged("bad checksum of page " + std::to_string(page));
   const Key last = page + 1 < table.pages.size() ? table.pages[page + 1].first - 1 : kKeyMax;
   std::vector<KeyBlock> blocks;
