@@ -156,9 +156,7 @@ Result<RaftDisk::Opened> RaftDisk::open(io::FileSystem& files, RaftDiskOptions o
 }
 
 Result<> RaftDisk::forget_cut(io::FileSystem& files, const std::string& directory) {
-  auto removed = files.remove(cut_mark_path(directory));
-  if (!removed && removed.error().code == ErrorCode::kNotFound) return {};
-  return removed;
+  return io::remove_if_present(files, cut_mark_path(directory));
 }
 
 Result<> RaftDisk::read_logs(io::FileSystem& files, const std::string& directory,
@@ -283,10 +281,7 @@ Result<> RaftDisk::append_chunk(const raft::SnapshotWrite& chunk) {
   const std::string path = incoming_path(options_.directory);
   if (chunk.offset == 0) {
     incoming_.reset();
-    if (auto removed = files_.remove(path);
-        !removed && removed.error().code != ErrorCode::kNotFound) {
-      return removed;
-    }
+    TRY(io::remove_if_present(files_, path));
     incoming_ = TRY(files_.open(path, io::OpenMode::kCreate));
     incoming_bytes_ = 0;
   }
@@ -302,9 +297,8 @@ Result<std::string> RaftDisk::incoming(const raft::SnapshotMeta& meta) {
   if (incoming_ == nullptr || incoming_bytes_ != meta.size_bytes) {
     return Error{ErrorCode::kCorruption, "the snapshot that came in is not complete"};
   }
-  std::string bytes(meta.size_bytes, '\0');
-  const auto read = TRY(incoming_->read_at(0, std::as_writable_bytes(std::span(bytes))));
-  if (read != bytes.size()) {
+  std::string bytes = TRY(io::read_bytes(*incoming_, 0, meta.size_bytes));
+  if (bytes.size() != meta.size_bytes) {
     return Error{ErrorCode::kCorruption, "the snapshot that came in was cut short on the disk"};
   }
   incoming_.reset();

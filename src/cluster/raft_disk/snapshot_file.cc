@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <span>
 #include <utility>
 #include <vector>
 
@@ -86,8 +85,7 @@ Result<std::string> read_snapshot_bytes(io::FileSystem& files, const std::string
   // The meta's length is in front of it; a head is small.
   constexpr std::size_t kBefore = 9;
   constexpr std::size_t kLengthBytesMax = 10;
-  std::string head(kBefore + kLengthBytesMax, '\0');
-  head.resize(TRY(file->read_at(0, std::as_writable_bytes(std::span(head)))));
+  const std::string head = TRY(io::read_bytes(*file, 0, kBefore + kLengthBytesMax));
   base::ByteReader in(head);
   in.take(kBefore);
   const std::uint64_t before_length = in.remaining();
@@ -95,9 +93,8 @@ Result<std::string> read_snapshot_bytes(io::FileSystem& files, const std::string
   if (in.failed()) return bad_snapshot(path, "its head is damaged");
   const std::uint64_t length_bytes = before_length - in.remaining();
   const std::uint64_t state_at = kBefore + length_bytes + meta_bytes + sizeof(std::uint32_t);
-  std::string bytes(size, '\0');
-  const auto read = TRY(file->read_at(state_at + offset, std::as_writable_bytes(std::span(bytes))));
-  if (read != size) return bad_snapshot(path, "is shorter than its state");
+  std::string bytes = TRY(io::read_bytes(*file, state_at + offset, size));
+  if (bytes.size() != size) return bad_snapshot(path, "is shorter than its state");
   return bytes;
 }
 

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "platform/base/rare_path.h"
+#include "platform/io/whole_file.h"
 
 namespace lynxdb::io {
 namespace {
@@ -43,19 +44,6 @@ class SyncNotingFile final : public File {
   const std::unique_ptr<File> file_;
 };
 
-Result<> copy_and_sync(FileSystem& files, const std::string& from, const std::string& to) {
-  constexpr std::size_t kBlockBytes = std::size_t{256} << 10U;
-  const auto source = TRY(files.open(from, OpenMode::kRead));
-  const auto target = TRY(files.open(to, OpenMode::kCreate));
-  std::string block(kBlockBytes, '\0');
-  for (std::uint64_t offset = 0;;) {
-    const std::size_t size = TRY(source->read_at(offset, std::as_writable_bytes(std::span(block))));
-    if (size == 0) return target->sync();
-    TRY(target->append(std::string_view(block).substr(0, size)));
-    offset += size;
-  }
-}
-
 }  // namespace
 
 Result<std::unique_ptr<File>> open_noting_failed_sync(FileSystem& files, const std::string& path,
@@ -71,7 +59,7 @@ Result<> rewrite_after_failed_sync(FileSystem& files, const std::string& path) {
   base::reached<"log: rewritten after a failed sync">();
   const std::string copy = path_beside(path, kFailedSyncCopy);
   (void)files.remove(copy).has_value();  // If it stays, creating it fails.
-  Result<> done = copy_and_sync(files, path, copy);
+  Result<> done = copy_file(files, path, copy);
   if (done) done = files.rename(copy, path);
   if (done) return files.remove(note);
   (void)files.remove(copy).has_value();

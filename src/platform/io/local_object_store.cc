@@ -8,6 +8,7 @@
 #include "platform/base/hash.h"
 #include "platform/base/random_id.h"
 #include "platform/io/object_walk.h"
+#include "platform/io/whole_file.h"
 
 namespace lynxdb::io {
 namespace {
@@ -129,8 +130,7 @@ Result<std::vector<ObjectInfo>> LocalObjectStore::unfinished_uploads() {
 
 Result<> LocalObjectStore::abort_upload(std::string_view name) {
   const std::string directory = directory_ + std::string(kUploads);
-  auto removed = file_system_.remove(directory + "/" + std::string(name));
-  if (!removed && removed.error().code != ErrorCode::kNotFound) return removed;
+  TRY(remove_if_present(file_system_, directory + "/" + std::string(name)));
   return file_system_.sync_directory(directory);
 }
 
@@ -219,10 +219,9 @@ Result<std::string> LocalObjectStore::read(const std::string& path, ByteRange ra
                    std::to_string(range.size) + " from " + std::to_string(range.offset));
   }
   const auto file = TRY(file_system_.open(path, OpenMode::kRead));
-  std::string bytes(static_cast<std::size_t>(range.size), '\0');
-  const auto got = TRY(file->read_at(range.offset, std::as_writable_bytes(std::span(bytes))));
-  if (got != bytes.size()) return corrupt("it became shorter while it was read");
-  bytes_received_.fetch_add(got, std::memory_order_relaxed);
+  std::string bytes = TRY(read_bytes(*file, range.offset, range.size));
+  if (bytes.size() != range.size) return corrupt("it became shorter while it was read");
+  bytes_received_.fetch_add(bytes.size(), std::memory_order_relaxed);
   return bytes;
 }
 

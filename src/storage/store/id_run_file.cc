@@ -6,6 +6,7 @@
 #include <tuple>
 
 #include "platform/base/hash.h"
+#include "platform/io/whole_file.h"
 
 namespace lynxdb::storage {
 namespace {
@@ -33,12 +34,6 @@ std::size_t run_ids_at(std::size_t ids) {
 std::size_t run_size(std::string_view head) {
   base::ByteReader in(head);
   return in.take(kRunHeader.size()) == kRunHeader ? in.fixed<std::uint32_t>() : 0;
-}
-
-Result<std::string> read_run_bytes(io::File& file, std::uint64_t at, std::size_t size) {
-  std::string bytes(size, '\0');
-  bytes.resize(TRY(file.read_at(at, std::as_writable_bytes(std::span(bytes)))));
-  return bytes;
 }
 
 }  // namespace
@@ -87,10 +82,10 @@ Result<std::shared_ptr<const IdRunFile>> IdRunFile::open(io::FileSystem& files,
   const Error damaged{ErrorCode::kCorruption, path + " is damaged"};
   const auto run = std::make_shared<IdRunFile>();
   run->file_ = TRY(files.open(path, io::OpenMode::kRead));
-  const std::size_t ids = run_size(TRY(read_run_bytes(*run->file_, 0, kRunHeadBytes)));
+  const std::size_t ids = run_size(TRY(io::read_bytes(*run->file_, 0, kRunHeadBytes)));
   run->ids_at_ = run_ids_at(ids);
   if (TRY(run->file_->size()) != run->ids_at_ + (ids * kKnownIdBytes)) return damaged;
-  const std::string index = TRY(read_run_bytes(*run->file_, 0, run->ids_at_));
+  const std::string index = TRY(io::read_bytes(*run->file_, 0, run->ids_at_));
   base::ByteReader in(index);
   in.take(kRunHeader.size() + sizeof(std::uint32_t));
   run->first_low_ = in.fixed<std::uint64_t>();
@@ -114,7 +109,7 @@ Result<> IdRunFile::find(const std::vector<std::uint64_t>& lows,
     for (std::size_t i = starts_[bucket]; i < starts_[bucket + 1]; ++i) {
       if (prints_[i] != static_cast<std::uint16_t>(low)) continue;
       const std::string bytes =
-          TRY(read_run_bytes(*file_, ids_at_ + (i * kKnownIdBytes), kKnownIdBytes));
+          TRY(io::read_bytes(*file_, ids_at_ + (i * kKnownIdBytes), kKnownIdBytes));
       base::ByteReader in(bytes);
       if (const KnownId id = take_known_id(in); id.key.low == low && !in.failed())
         found.push_back(id);

@@ -11,6 +11,7 @@
 
 #include "platform/base/random_id.h"
 #include "platform/io/record_log.h"
+#include "platform/io/whole_file.h"
 
 namespace lynxdb::storage {
 namespace {
@@ -98,10 +99,6 @@ Result<> SalvageFiles::remove(const SalvageFile& file) {
   return remove_leftover();
 }
 
-Result<> SalvageFiles::remove_leftover() {
-  auto removed = files_.remove(temporary_path());
-  if (!removed && removed.error().code == ErrorCode::kNotFound) return {};
-  return removed;
-}
+Result<> SalvageFiles::remove_leftover() { return io::remove_if_present(files_, temporary_path()); }
 
 }  // namespace lynxdb::storage

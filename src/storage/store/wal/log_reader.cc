@@ -11,6 +11,7 @@
 #include "platform/base/bytes.h"
 #include "platform/base/hash.h"
 #include "platform/io/record_log_format.h"
+#include "platform/io/whole_file.h"
 #include "storage/store/wal/shared_record.h"
 #include "storage/store/wal/wal_record.h"
 
@@ -19,16 +20,9 @@ namespace {
 
 constexpr std::size_t kWindows = 4;
 
-Result<std::string> bytes_of(io::File& file, std::uint64_t begin, std::uint64_t end) {
-  std::string bytes(static_cast<std::size_t>(end - begin), '\0');
-  const std::size_t got = TRY(file.read_at(begin, std::as_writable_bytes(std::span(bytes))));
-  bytes.resize(got);
-  return bytes;
-}
-
 // From the file's header, which was checked when the file was made or first read.
 Result<std::uint32_t> salt_of(io::File& file) {
-  const std::string header = TRY(bytes_of(file, 0, io::kLogHeaderBytes));
+  const std::string header = TRY(io::read_bytes(file, 0, io::kLogHeaderBytes));
   base::ByteReader in(header);
   in.take(io::kLogSaltAt);
   return in.fixed<std::uint32_t>();
@@ -124,7 +118,7 @@ Result<> LogReader::extend(const std::string& path, std::uint64_t end, Window& w
   const auto file = TRY(files_.open(path, io::OpenMode::kRead));
   std::size_t at = window.bytes.size();
   window.bytes.reserve(kWindowBytes);
-  window.bytes += TRY(bytes_of(*file, window.end(), end));
+  window.bytes += TRY(io::read_bytes(*file, window.end(), end - window.end()));
   if (window.end() != end) return damaged(path, window.end(), "ends early");
   while (at < window.bytes.size()) {
     const std::uint64_t place = window.begin + at;

@@ -6,6 +6,7 @@
 #include "platform/base/random_id.h"
 #include "platform/base/rare_path.h"
 #include "platform/io/failed_sync.h"
+#include "platform/io/whole_file.h"
 #include "storage/store/wal/sync_mark.h"
 #include "storage/store/wal/wal_files.h"
 
@@ -19,8 +20,7 @@ Error broken_wal_error() { return Error{ErrorCode::kIo, "the log can no longer b
 // A file of that name holds no record: its creation failed half-way.
 Result<io::RecordLogWriter> create_file(io::FileSystem& files, const std::string& path,
                                         std::uint64_t first_sequence) {
-  auto removed = files.remove(path);
-  if (!removed && removed.error().code != ErrorCode::kNotFound) return std::move(removed).error();
+  TRY(io::remove_if_present(files, path));
   return io::RecordLogWriter::create(files, path, io::LogKind::kWal, first_sequence,
                                      static_cast<std::uint32_t>(base::random_number()));
 }
@@ -351,8 +351,7 @@ OffsetEnds Wal::starts_without(std::span<const WalFile> files) const {
 Result<> Wal::remove(std::span<const WalFile> files) {
   if (!files.empty()) TRY(note_span(files.back().number));
   for (const WalFile& file : files) {
-    auto removed = files_.remove(file.path);
-    if (!removed && removed.error().code != ErrorCode::kNotFound) return removed;
+    TRY(io::remove_if_present(files_, file.path));
     const base::MutexLock lock(mutex_);
     std::erase_if(closed_, [&](const WalFile& closed) { return closed.number == file.number; });
     publish_size();

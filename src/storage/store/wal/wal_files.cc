@@ -8,6 +8,7 @@
 
 #include "platform/base/numbers.h"
 #include "platform/base/rare_path.h"
+#include "platform/io/whole_file.h"
 #include "storage/store/wal/shared_record.h"
 #include "storage/store/wal/sync_mark.h"
 
@@ -47,21 +48,11 @@ metadata::OffsetRange offsets_of(const WalRecord& record) {
 
 // Keeps a file that will be cut at `end` under another name, so that a person may look at it.
 Result<> copy_aside(io::FileSystem& files, const std::string& path, std::uint64_t end) {
-  constexpr std::size_t kChunkBytes = std::size_t{1} << 20U;
   std::string copy = fmt::format("{}-at-{}{}", path, end, kDamagedSuffix);
   // An earlier start may have died between the copy and the cut.
   for (int attempt = 2; files.status(copy); ++attempt)
     copy = fmt::format("{}-at-{}-{}{}", path, end, attempt, kDamagedSuffix);
-  const auto from = TRY(files.open(path, io::OpenMode::kRead));
-  const auto to = TRY(files.open(copy, io::OpenMode::kCreate));
-  std::string chunk(kChunkBytes, '\0');
-  for (std::uint64_t at = 0;;) {
-    const std::size_t got = TRY(from->read_at(at, std::as_writable_bytes(std::span(chunk))));
-    if (got == 0) break;
-    TRY(to->append(std::string_view(chunk).substr(0, got)));
-    at += got;
-  }
-  return to->sync();
+  return io::copy_file(files, path, copy);
 }
 
 class Replay {

@@ -37,8 +37,7 @@ Result<> write_wal_span(io::FileSystem& files, const std::string& directory, Wal
 }
 
 Result<> remove_wal_span(io::FileSystem& files, const std::string& directory) {
-  Result<> removed = files.remove(span_path(directory));
-  if (!removed && removed.error().code != ErrorCode::kNotFound) return removed;
+  TRY(io::remove_if_present(files, span_path(directory)));
   const std::size_t slash = directory.rfind('/');
   return slash == std::string::npos ? Result<>() : files.sync_directory(directory.substr(0, slash));
 }
