@@ -38,7 +38,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
 
   base::ByteReader in(text);
   const metadata::Records records = metadata::Records::decode(in);
-  const auto changes = metadata::read_record_changes(in);
+  const auto changes = base::FieldReader{in}.read<std::vector<metadata::RecordChange>>();
   if (const auto next = records.with(changes); next && !in.failed()) {
     std::string bytes;
     next->encode(bytes);

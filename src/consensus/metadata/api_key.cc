@@ -1,7 +1,7 @@
 #include "consensus/metadata/api_key.h"
 
-#include "consensus/metadata/segment_codec.h"
 #include "key_person.pb.h"
+#include "platform/base/field_codec.h"
 
 namespace lynxdb::metadata {
 namespace {
@@ -10,64 +10,49 @@ namespace {
 constexpr unsigned kScopeWithRoles = 0x80;
 constexpr unsigned kScopeWithPerson = 0x40;
 
+template <typename Io>
+void api_key_layout(Io io, auto& key) {
+  io(key.hash, key.id, key.prefix, key.name, key.description);
+  const unsigned flags =
+      (key.uses_roles() ? kScopeWithRoles : 0) | (key.memberships ? kScopeWithPerson : 0);
+  auto scope = static_cast<std::uint8_t>(static_cast<unsigned>(key.scope) | flags);
+  io.fixed(scope);
+  if constexpr (Io::kReads)
+    key.scope = static_cast<KeyScope>(scope & ~(kScopeWithRoles | kScopeWithPerson));
+  io.require(key.scope >= KeyScope::kIngest && key.scope <= KeyScope::kNone);
+  io(key.is_root, key.indexes, key.sources);
+  io.fixed(key.created_ns, key.expires_ns, key.revoked_ns, key.last_used_ns);
+  const bool has_roles = (scope & kScopeWithRoles) != 0;
+  if (has_roles) io(key.roles, key.groups);
+  io.require(has_roles == key.uses_roles());
+  if ((scope & kScopeWithPerson) == 0) return;
+  stored::KeyPerson person;
+  if constexpr (Io::kReads) {
+    io.require(person.ParseFromString(std::string(io.in.string())));
+    key.memberships.emplace(person.memberships().begin(), person.memberships().end());
+  } else {
+    person.mutable_memberships()->Assign(key.memberships->begin(), key.memberships->end());
+    io(person.SerializeAsString());
+  }
+}
+
 }  // namespace
 
 void put_strings(const std::vector<std::string>& strings, std::string& out) {
-  base::put_varint(strings.size(), out);
-  for (const std::string& text : strings) base::put_string(text, out);
+  base::FieldWriter{out}(strings);
 }
 
 std::vector<std::string> read_strings(base::ByteReader& in) {
-  std::vector<std::string> strings;
-  for (std::size_t left = read_count(in); left > 0 && !in.failed(); --left)
-    strings.emplace_back(in.string());
-  return strings;
+  return base::FieldReader{in}.read<std::vector<std::string>>();
 }
 
 void put_api_key(const ApiKey& key, std::string& out) {
-  for (const std::string* text : {&key.hash, &key.id, &key.prefix, &key.name, &key.description})
-    base::put_string(*text, out);
-  const unsigned flag =
-      (key.uses_roles() ? kScopeWithRoles : 0) | (key.memberships ? kScopeWithPerson : 0);
-  base::put_fixed(static_cast<std::uint8_t>(static_cast<unsigned>(key.scope) | flag), out);
-  base::put_fixed(static_cast<std::uint8_t>(key.is_root), out);
-  put_strings(key.indexes, out);
-  put_strings(key.sources, out);
-  for (const std::int64_t ns : {key.created_ns, key.expires_ns, key.revoked_ns, key.last_used_ns})
-    base::put_fixed(ns, out);
-  if (key.uses_roles()) {
-    put_strings(key.roles, out);
-    put_strings(key.groups, out);
-  }
-  if (!key.memberships) return;
-  stored::KeyPerson person;
-  person.mutable_memberships()->Assign(key.memberships->begin(), key.memberships->end());
-  base::put_string(person.SerializeAsString(), out);
+  api_key_layout(base::FieldWriter{out}, key);
 }
 
 ApiKey read_api_key(base::ByteReader& in) {
   ApiKey key;
-  for (std::string* text : {&key.hash, &key.id, &key.prefix, &key.name, &key.description})
-    *text = in.string();
-  const unsigned scope = in.fixed<std::uint8_t>();
-  const bool has_roles = (scope & kScopeWithRoles) != 0;
-  key.scope = static_cast<KeyScope>(scope & ~(kScopeWithRoles | kScopeWithPerson));
-  const auto root = in.fixed<std::uint8_t>();
-  if (key.scope < KeyScope::kIngest || key.scope > KeyScope::kNone || root > 1) in.fail();
-  key.is_root = root == 1;
-  key.indexes = read_strings(in);
-  key.sources = read_strings(in);
-  for (std::int64_t* ns : {&key.created_ns, &key.expires_ns, &key.revoked_ns, &key.last_used_ns})
-    *ns = in.fixed<std::int64_t>();
-  if (has_roles) {
-    key.roles = read_strings(in);
-    key.groups = read_strings(in);
-  }
-  if (has_roles != key.uses_roles()) in.fail();
-  if ((scope & kScopeWithPerson) == 0) return key;
-  stored::KeyPerson person;
-  if (!person.ParseFromString(std::string(in.string()))) in.fail();
-  key.memberships.emplace(person.memberships().begin(), person.memberships().end());
+  api_key_layout(base::FieldReader{in}, key);
   return key;
 }
 

@@ -194,10 +194,6 @@ void put_record_changes(std::span<const RecordChange> changes, std::string& out)
   base::FieldWriter{out}(changes);
 }
 
-std::vector<RecordChange> read_record_changes(base::ByteReader& in) {
-  return base::FieldReader{in}.read<std::vector<RecordChange>>();
-}
-
 Result<> change(State& state, const ChangeRecords& command) {
   if (state.feature_level < base::FeatureLevel::kShipperEvents)
     return conflict("records need feature level 8");

@@ -115,6 +115,5 @@ void layout(auto& io, base::MaybeConst<RecordChange> auto& change) {
 }
 
 void put_record_changes(std::span<const RecordChange> changes, std::string& out);
-std::vector<RecordChange> read_record_changes(base::ByteReader& in);
 
 }  // namespace lynxdb::metadata
