@@ -4,7 +4,6 @@
 
 #include <gtest/gtest.h>
 
-#include <atomic>
 #include <memory>
 #include <optional>
 #include <string>
@@ -45,51 +44,6 @@ inline void copy_files(io::FileSystem& from, io::FileSystem& to, const std::stri
   }
 }
 
-// Files in memory on a disk that can stop answering for a while.
-class HangingFileSystem final : public io::FileSystem {
- public:
-  void hang(bool hangs) { hangs_ = hangs; }
-
-  Result<std::unique_ptr<io::File>> open(const std::string& path, io::OpenMode mode) override {
-    return std::make_unique<HangingFile>(*this, TRY(files_.open(path, mode)));
-  }
-  Result<> rename(const std::string& from, const std::string& to) override {
-    return files_.rename(from, to);
-  }
-  Result<> remove(const std::string& path) override { return files_.remove(path); }
-  Result<> create_directories(const std::string& path) override {
-    return files_.create_directories(path);
-  }
-  Result<std::vector<std::string>> list(const std::string& directory) override {
-    return files_.list(directory);
-  }
-  Result<io::FileStatus> status(const std::string& path) override { return files_.status(path); }
-
- private:
-  class HangingFile final : public io::File {
-   public:
-    HangingFile(const HangingFileSystem& disk, std::unique_ptr<io::File> file)
-        : disk_(disk), file_(std::move(file)) {}
-    Result<std::size_t> read_at(std::uint64_t offset, std::span<std::byte> out) override {
-      return file_->read_at(offset, out);
-    }
-    Result<> append(std::string_view bytes) override {
-      while (disk_.hangs_) std::this_thread::sleep_for(milliseconds(1));
-      return file_->append(bytes);
-    }
-    Result<> truncate(std::uint64_t size_bytes) override { return file_->truncate(size_bytes); }
-    Result<> sync() override { return file_->sync(); }
-    Result<std::uint64_t> size() override { return file_->size(); }
-
-   private:
-    const HangingFileSystem& disk_;
-    std::unique_ptr<io::File> file_;
-  };
-
-  io::MemoryFileSystem files_{base::real_clock()};
-  std::atomic<bool> hangs_{false};
-};
-
 // What a cluster left that had so many segments, each with a key of about so many bytes.
 inline metadata::State state_with_segments(std::uint64_t segments, std::size_t key_bytes) {
   const metadata::PartitionId partition(0);
@@ -110,20 +64,19 @@ inline metadata::State state_with_segments(std::uint64_t segments, std::size_t k
   return *std::move(state);
 }
 
-class ClusterTest : public ::testing::Test {
+// What the fixtures of both metadata engines share.
+template <typename Engine, typename Options>
+class EngineTest : public ::testing::Test {
  protected:
-  explicit ClusterTest(std::size_t seeds = 3)
-      : addresses_(free_addresses(seeds + 2)), seeds_(seeds) {
-    for (std::size_t i = 0; i < addresses_.size(); ++i)
-      disks_.push_back(std::make_unique<io::MemoryFileSystem>(base::real_clock()));
-    nodes_.resize(addresses_.size());
+  explicit EngineTest(std::size_t nodes)
+      : addresses_(free_addresses(nodes)), disks_(nodes), nodes_(nodes) {
+    for (std::size_t i = 0; i < nodes; ++i) wipe(i);
   }
 
-  RaftMetadataOptions options(std::size_t i) const {
-    RaftMetadataOptions options;
+  virtual Options options(std::size_t i) const {
+    Options options;
     options.directory = "data";
     options.node_name = "node-" + std::to_string(i + 1);
-    options.seeds.assign(addresses_.begin(), addresses_.begin() + static_cast<long>(seeds_));
     options.listen = options.advertise = addresses_[i];
     options.partition_count = 4;
     options.propose_timeout = seconds(20);
@@ -131,8 +84,8 @@ class ClusterTest : public ::testing::Test {
   }
 
   void start(std::size_t i) { start(i, options(i)); }
-  void start(std::size_t i, RaftMetadataOptions options) {
-    auto started = RaftMetadata::start(*disks_[i], std::move(options));
+  void start(std::size_t i, Options options) {
+    auto started = Engine::start(*disks_[i], std::move(options));
     ASSERT_TRUE(started) << started.error().message;
     nodes_[i] = *std::move(started);
   }
@@ -147,21 +100,53 @@ class ClusterTest : public ::testing::Test {
     return state ? *state : std::make_shared<const metadata::State>();
   }
 
+  virtual Result<metadata::StatePtr> newest_state(Engine& node) {
+    return node.read_state(within(seconds(30)));
+  }
+
   metadata::RegisterNode registration(std::size_t i) {
     metadata::RegisterNode command;
     command.name = options(i).node_name;
     command.incarnation = nodes_[i]->incarnation();
     command.roles = metadata::kAllRoles;
-    command.raft_id = nodes_[i]->raft_id().value();
+    command.raft_id = nodes_[i]->member_id();
     command.cluster_address = addresses_[i];
     return command;
   }
   Result<metadata::StatePtr> register_node(std::size_t i) {
     metadata::RegisterNode command = registration(i);
-    const auto state = TRY(nodes_[i]->read_state(within(seconds(30))));
+    const auto state = TRY(newest_state(*nodes_[i]));
     if (const auto* entry = metadata::find_node(*state, command.name))
       command.expected_epoch = entry->epoch;
     return nodes_[i]->propose(metadata::Command(command));
+  }
+
+  // Until every running node has the newest state.
+  void expect_agreement() {
+    std::optional<std::uint64_t> hash;
+    for (const auto& node : nodes_) {
+      if (node == nullptr) continue;
+      auto state = newest_state(*node);
+      ASSERT_TRUE(state) << state.error().message;
+      if (hash) EXPECT_EQ(metadata::state_hash(**state), *hash);
+      hash = metadata::state_hash(**state);
+    }
+  }
+
+  std::vector<std::string> addresses_;
+  std::vector<std::unique_ptr<io::MemoryFileSystem>> disks_;
+  std::vector<std::unique_ptr<Engine>> nodes_;
+};
+
+class ClusterTest : public EngineTest<RaftMetadata, RaftMetadataOptions> {
+ protected:
+  ClusterTest() : EngineTest(5) {}
+
+  // The first three nodes are the seeds.
+  RaftMetadataOptions options(std::size_t i) const override {
+    RaftMetadataOptions options = EngineTest::options(i);
+    options.seeds.assign(addresses_.begin(), addresses_.begin() + 3);
+    return options;
   }
 
   // As a node that serves: registered, and not fenced.
@@ -186,23 +171,6 @@ class ClusterTest : public ::testing::Test {
     ADD_FAILURE() << "nobody leads";
     return 0;
   }
-
-  // Until every running node has the newest state.
-  void expect_agreement() {
-    std::optional<std::uint64_t> hash;
-    for (const auto& node : nodes_) {
-      if (node == nullptr) continue;
-      auto state = node->read_state(within(seconds(30)));
-      ASSERT_TRUE(state) << state.error().message;
-      if (hash) EXPECT_EQ(metadata::state_hash(**state), *hash);
-      hash = metadata::state_hash(**state);
-    }
-  }
-
-  std::vector<std::string> addresses_;
-  std::size_t seeds_;
-  std::vector<std::unique_ptr<io::MemoryFileSystem>> disks_;
-  std::vector<std::unique_ptr<RaftMetadata>> nodes_;
 };
 
 }  // namespace lynxdb::cluster::testing

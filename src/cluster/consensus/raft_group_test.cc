@@ -18,6 +18,7 @@
 #include "cluster/testing.h"
 #include "consensus/raft/testing.h"
 #include "platform/base/mutex.h"
+#include "platform/io/fault_file.h"
 
 namespace lynxdb::cluster {
 namespace {
@@ -96,7 +97,7 @@ class RaftTrio : public ::testing::Test {
     for (std::size_t i = 0; i < kSize; ++i) EXPECT_EQ(member(i)->view().term, term);
   }
 
-  std::array<testing::HangingFileSystem, kSize> disks_;
+  std::array<io::FaultFileSystem, kSize> disks_;
   std::atomic<bool> is_sending_blocked_{false};
   std::size_t leader_ = 0;
   int changes_ = 0;

@@ -16,6 +16,7 @@
 #include "cluster/testing.h"
 #include "consensus/raft/testing.h"
 #include "platform/base/mutex.h"
+#include "platform/io/fault_file.h"
 
 namespace lynxdb::cluster {
 namespace {
@@ -52,7 +53,7 @@ TEST(RaftOverSlowLinks, CommitsALargeFirstCommand) {
   std::string command;
   metadata::encode(metadata::RestoreCluster{"slow", 1, 1, std::string(12U << 20U, '\0')}, command);
   SlowRaftLinks links;
-  std::array<testing::HangingFileSystem, 3> disks;
+  std::array<io::FaultFileSystem, 3> disks;
   std::array<std::unique_ptr<RaftGroup>, 3> members;
   for (std::size_t i = 0; i < members.size(); ++i) {
     RaftDisk::Opened opened = RaftDisk::open(disks[i], {.directory = "raft"}).value();

@@ -72,66 +72,34 @@ class EtcdServer {
   pid_t process_ = 0;
 };
 
-class EtcdTest : public ::testing::Test {
+class EtcdTest : public EngineTest<EtcdMetadata, EtcdMetadataOptions> {
  protected:
   static constexpr std::size_t kNodes = 4;
+
+  EtcdTest() : EngineTest(kNodes) {}
+  ~EtcdTest() override { nodes_.clear(); }  // While etcd still runs.
 
   void SetUp() override {
     if (!EtcdServer::is_installed())
       GTEST_SKIP() << "etcd is not installed: scripts/install-deps --tests does that";
     etcd_.start();
-    for (std::size_t i = 0; i < kNodes; ++i) wipe(i);
   }
 
-  virtual EtcdMetadataOptions options(std::size_t i) const {
-    EtcdMetadataOptions options;
+  EtcdMetadataOptions options(std::size_t i) const override {
+    EtcdMetadataOptions options = EngineTest::options(i);
     options.etcd.endpoints = {etcd_.url()};
-    options.directory = "data";
-    options.node_name = "node-" + std::to_string(i + 1);
-    options.listen = options.advertise = addresses_[i];
-    options.partition_count = 4;
-    options.propose_timeout = seconds(20);
     return options;
   }
 
-  void start(std::size_t i) { start(i, options(i)); }
-  void start(std::size_t i, EtcdMetadataOptions options) {
-    auto started = EtcdMetadata::start(*disks_[i], std::move(options));
-    ASSERT_TRUE(started) << started.error().message;
-    nodes_[i] = *std::move(started);
-  }
   void start_all() {
     for (const std::size_t i : {0, 1, 2}) start(i);
     for (const std::size_t i : {0, 1, 2}) formed(i);
   }
-  void stop(std::size_t i) { nodes_[i].reset(); }
-  void wipe(std::size_t i) {
-    disks_[i] = std::make_unique<io::MemoryFileSystem>(base::real_clock());
-  }
-
-  metadata::StatePtr formed(std::size_t i) {
-    auto state = nodes_[i]->wait_formed(within(seconds(30)));
-    EXPECT_TRUE(state) << i << ": " << state.error().message;
-    return state ? *state : std::make_shared<const metadata::State>();
-  }
 
   // Of a node that may just have been started.
-  static Result<metadata::StatePtr> newest_state(EtcdMetadata& node) {
+  Result<metadata::StatePtr> newest_state(EtcdMetadata& node) override {
     TRY(node.wait_formed(within(seconds(30))));
     return node.read_state(within(seconds(30)));
-  }
-
-  Result<metadata::StatePtr> register_node(std::size_t i) {
-    metadata::RegisterNode command;
-    command.name = options(i).node_name;
-    command.incarnation = nodes_[i]->incarnation();
-    command.roles = metadata::kAllRoles;
-    command.raft_id = nodes_[i]->member_id();
-    command.cluster_address = addresses_[i];
-    const auto state = TRY(newest_state(*nodes_[i]));
-    if (const auto* entry = metadata::find_node(*state, command.name))
-      command.expected_epoch = entry->epoch;
-    return nodes_[i]->propose(metadata::Command(command));
   }
 
   template <typename Condition>
@@ -155,18 +123,6 @@ class EtcdTest : public ::testing::Test {
     return found;
   }
 
-  // Every running node has the newest state.
-  void expect_agreement() {
-    std::optional<std::uint64_t> hash;
-    for (const auto& node : nodes_) {
-      if (node == nullptr) continue;
-      auto state = newest_state(*node);
-      ASSERT_TRUE(state) << state.error().message;
-      if (hash) EXPECT_EQ(metadata::state_hash(**state), *hash);
-      hash = metadata::state_hash(**state);
-    }
-  }
-
   // As the newest state has it.
   metadata::NodeEntry entry_of(const std::string& name) {
     for (const auto& node : nodes_) {
@@ -181,9 +137,6 @@ class EtcdTest : public ::testing::Test {
   }
 
   EtcdServer etcd_;
-  const std::vector<std::string> addresses_ = free_addresses(kNodes);
-  std::vector<std::unique_ptr<io::MemoryFileSystem>> disks_{kNodes};
-  std::vector<std::unique_ptr<EtcdMetadata>> nodes_{kNodes};
 };
 
 }  // namespace lynxdb::cluster::testing

@@ -97,21 +97,10 @@ class ScriptedReplicator final : public Replicator {
 
 // One node of a cluster of three, with one partition that node 1 leads in epoch 2; its metadata is
 // its own, for the test is the cluster.
-struct ClusterNode {
-  io::FaultFileSystem disk;
-  StoreOptions options;
-  std::unique_ptr<io::LocalObjectStore> objects;
-  std::unique_ptr<metadata::LocalMetadata> metadata;
+struct ClusterNode : TestNode {
   std::unique_ptr<ScriptedReplicator> replicator;
-  std::unique_ptr<Store> store;
 
-  ClusterNode() {
-    options.directory = "data";
-    options.background = false;
-    options.wal.sync_mode = SyncMode::kFsync;
-    options.retention.all = std::chrono::seconds(0);
-    open();
-  }
+  ClusterNode() { open(); }
   ~ClusterNode() { close(); }
 
   void open() {
@@ -127,10 +116,8 @@ struct ClusterNode {
     log().apply(metadata->state());
   }
   void close() {
-    store.reset();
+    TestNode::close();
     replicator.reset();
-    metadata.reset();
-    objects.reset();
   }
   void restart() {
     close();
@@ -210,10 +197,6 @@ struct ClusterNode {
     Answer answer = append(ids, batch_id);
     commit(replicator->copy().end);
     EXPECT_TRUE(answer.get());
-  }
-  std::vector<std::string> ids() {
-    auto found = ids_in(*objects, store->read_view());
-    return found ? *std::move(found) : std::vector<std::string>{found.error().message};
   }
 
  private:

@@ -23,13 +23,6 @@ T& grown(std::vector<T>& items, std::uint64_t place) {
 
 }  // namespace
 
-bool Disk::holds(EntryId id) const {
-  if (id == snapshot.last || id.index < snapshot.last.index) return true;
-  if (entries.empty() || id.index < entries.front().index) return false;
-  const Index place = id.index - entries.front().index;
-  return place < entries.size() && entries[place].term == id.term;
-}
-
 void Disk::put_entries(const std::vector<Entry>& added, std::size_t count) {
   if (count == 0) return;
   while (!entries.empty() && entries.back().index >= added.front().index) entries.pop_back();

@@ -24,8 +24,6 @@ struct Disk {
   std::string snapshot_bytes;
   std::vector<Entry> entries;
 
-  // The log on disk and the snapshot hold this entry.
-  bool holds(EntryId id) const;
   void put_entries(const std::vector<Entry>& added, std::size_t count);
 };
 
