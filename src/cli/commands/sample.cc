@@ -1,20 +1,16 @@
 // lynxdb sample: the newest events, to see what data looks like.
 #include <algorithm>
-#include <charconv>
 #include <cstdint>
-#include <limits>
 #include <string>
 
 #include "cli/command.h"
 #include "cli/query/index_flag.h"
 #include "cli/query/pipe_input.h"
 #include "cli/query/run_query.h"
+#include "platform/base/numbers.h"
 
 namespace lynxdb::cli {
 namespace {
-
-// What `head` takes.
-constexpr std::uint64_t kCountMax = std::numeric_limits<std::int64_t>::max();
 
 bool is_number(const std::string& word) {
   return !word.empty() && std::ranges::all_of(word, [](char c) { return c >= '0' && c <= '9'; });
@@ -26,9 +22,7 @@ int run_sample_command(const Session& session) {
   if (!words.empty() && is_number(words.front())) {
     count = words.front();
     words.erase(words.begin());
-    std::uint64_t number = 0;
-    const auto read = std::from_chars(count.data(), count.data() + count.size(), number);
-    if (read.ec != std::errc() || number > kCountMax)
+    if (!base::to_number<std::int64_t>(count))  // What `head` takes.
       return wrong_arguments(session, kSampleCommand, "there cannot be " + count + " events");
   }
   if (words.size() > 1)

@@ -3,6 +3,7 @@
 #include <array>
 #include <utility>
 
+#include "platform/base/field_codec.h"
 #include "platform/base/yaml_text.h"
 #include "search_attributes.pb.h"
 
@@ -44,19 +45,16 @@ void put_saved_search(const SavedSearch& search, std::string& out) {
   std::string id = search.id;
   if (!search.dialect.empty() || !search.ownership.empty()) id += " " + search.dialect;
   if (!search.ownership.empty()) id += " " + search.ownership;
-  base::put_string(id, out);
-  for (const std::string* text :
-       {&search.audience, &search.name, &search.query, &search.from, &search.to, &search.view})
-    base::put_string(*text, out);
-  base::put_fixed(search.created_ns, out);
-  base::put_fixed(search.updated_ns, out);
+  base::FieldWriter write{out};
+  write(id, search.audience, search.name, search.query, search.from, search.to, search.view);
+  write.fixed(search.created_ns, search.updated_ns);
 }
 
 SavedSearch read_saved_search(base::ByteReader& in) {
   SavedSearch search;
-  for (std::string* text : {&search.id, &search.audience, &search.name, &search.query, &search.from,
-                            &search.to, &search.view})
-    *text = in.string();
+  base::FieldReader read{in};
+  read(search.id, search.audience, search.name, search.query, search.from, search.to, search.view);
+  read.fixed(search.created_ns, search.updated_ns);
   if (const std::size_t space = search.id.find(' '); space < search.id.size() - 1) {
     search.dialect = search.id.substr(space + 1);
     search.id.resize(space);
@@ -65,8 +63,6 @@ SavedSearch read_saved_search(base::ByteReader& in) {
     search.ownership = search.dialect.substr(space + 1);
     search.dialect.resize(space);
   }
-  search.created_ns = in.fixed<std::int64_t>();
-  search.updated_ns = in.fixed<std::int64_t>();
   return search;
 }
 

@@ -1,19 +1,17 @@
 #include "consensus/metadata/snapshot_pins.h"
 
-#include <charconv>
-
 #include "consensus/metadata/safety_records.h"
+#include "platform/base/numbers.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::metadata {
 
 Result<SnapshotPin> decode_snapshot_pin(const Record& record) {
   SnapshotPin pin{.id = record.name, .revision = record.revision};
-  const char* const end = record.body.data() + record.body.size();
-  const auto first = std::from_chars(record.body.data(), end, pin.version);
-  if (first.ec == std::errc() && first.ptr != end && *first.ptr == ' ') {
-    const auto second = std::from_chars(first.ptr + 1, end, pin.expires_ns);
-    if (second.ec == std::errc() && second.ptr == end) return pin;
-  }
+  std::string_view rest = record.body;
+  if (base::read_number(base::take_until(rest, ' '), pin.version) &&
+      base::read_number(rest, pin.expires_ns))
+    return pin;
   Error error = unreadable_record(record, "no object is deleted and no backup can start");
   error.suggestion = "if that backup has ended, send DELETE /api/v1/snapshots/" + record.name;
   return error;

@@ -12,6 +12,12 @@ Error bad_record(std::string_view what) {
   return Error{ErrorCode::kCorruption, "raft record: " + std::string(what)};
 }
 
+void put_record(std::string& out, const auto&... values) {
+  RecordFrame frame(out);
+  base::FieldWriter{out}(values...);
+  frame.close();
+}
+
 }  // namespace
 
 RecordFrame::RecordFrame(std::string& out) : out_(out), start_(out.size()) {
@@ -41,23 +47,13 @@ Result<> expect_end(const base::ByteReader& in) {
   return {};
 }
 
-void encode(const Entry& entry, std::string& out) {
-  RecordFrame frame(out);
-  base::FieldWriter{out}(entry.index, entry);
-  frame.close();
-}
+void encode(const Entry& entry, std::string& out) { put_record(out, entry.index, entry); }
 
 void encode(const HardState& state, std::string& out) {
-  RecordFrame frame(out);
-  base::FieldWriter{out}(state.term, state.vote, state.commit);
-  frame.close();
+  put_record(out, state.term, state.vote, state.commit);
 }
 
-void encode(const SnapshotMeta& meta, std::string& out) {
-  RecordFrame frame(out);
-  base::FieldWriter{out}(meta);
-  frame.close();
-}
+void encode(const SnapshotMeta& meta, std::string& out) { put_record(out, meta); }
 
 Result<Entry> decode_entry(std::string_view bytes) {
   base::ByteReader in(TRY(open_record(bytes)));

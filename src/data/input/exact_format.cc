@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <optional>
 #include <utility>
@@ -22,6 +21,7 @@
 #include "platform/base/hash.h"
 #include "platform/base/hex.h"
 #include "platform/base/index_name.h"
+#include "platform/base/numbers.h"
 #include "platform/base/text.h"
 #include "platform/base/utf8.h"
 
@@ -108,9 +108,7 @@ Value tagged_exact_value(std::string_view tag, std::string_view text, std::uint8
   }
   if (tag == "float") {
     double number = 0;
-    const char* const end = text.data() + text.size();
-    const auto [stop, error] = std::from_chars(text.data(), end, number);
-    return error == std::errc() && stop == end ? Value::floating(number, digits) : Value();
+    return base::read_number(text, number) ? Value::floating(number, digits) : Value();
   }
   if (tag != "hex") return {};
   std::optional<std::string> bytes = base::from_hex(text);

@@ -35,15 +35,9 @@ constexpr std::string_view kBetweenDocuments = " \t\r\n\x1e";
 
 std::string_view value_of(std::string_view object, std::string_view wanted) {
   JsonReader reader(object);
-  JsonString name;
   reader.take('{');
-  while (reader.read_name(name)) {
-    const char* const begin = reader.position();
-    if (!reader.skip_value()) break;
-    if (name.raw == wanted) return {begin, static_cast<std::size_t>(reader.position() - begin)};
-    reader.skip_spaces();
-    reader.take(',');
-  }
+  while (const std::optional<WrittenMember> member = next_member(reader))
+    if (member->name.raw == wanted) return member->value;
   return {};
 }
 

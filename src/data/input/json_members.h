@@ -3,6 +3,7 @@
 
 #include <array>
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -15,6 +16,24 @@ inline std::string_view take_value(event::JsonReader& reader) {
   const char* const begin = reader.position();
   if (!reader.skip_value()) return {};
   return {begin, static_cast<std::size_t>(reader.position() - begin)};
+}
+
+struct WrittenMember {
+  event::JsonString name;
+  std::string_view value;
+};
+
+// The next member of an object; the reader stands behind it and its comma. Nullopt: there is none,
+// or the text is wrong or cut there.
+inline std::optional<WrittenMember> next_member(event::JsonReader& reader) {
+  WrittenMember member;
+  if (!reader.read_name(member.name)) return std::nullopt;
+  member.value = take_value(reader);
+  if (member.value.empty()) return std::nullopt;
+  reader.skip_spaces();
+  reader.take(',');
+  reader.skip_spaces();
+  return member;
 }
 
 // Gives `visit` each name, as it stands between its quotes, and value of an object, which is valid

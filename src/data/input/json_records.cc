@@ -43,32 +43,13 @@ bool may_name_time(std::string_view name) {
          });
 }
 
-struct Member {
-  JsonString name;
-  std::string_view value;
-};
-
-// The next member of an object; the reader stands behind it and its comma. Nullopt: there is none,
-// or the text is wrong or cut there.
-std::optional<Member> read_member(JsonReader& reader) {
-  Member member;
-  if (!reader.read_name(member.name)) return std::nullopt;
-  const char* const begin = reader.position();
-  if (!reader.skip_value()) return std::nullopt;
-  member.value = {begin, static_cast<std::size_t>(reader.position() - begin)};
-  reader.skip_spaces();
-  reader.take(',');
-  reader.skip_spaces();
-  return member;
-}
-
 // Of the object at which the reader stands, which does not move, or of one right in it.
 bool has_time(JsonReader reader, bool is_inner = false) {
   reader.take('{');
   reader.skip_spaces();
   while (reader.peek() != '}') {
     JsonReader inner = reader;
-    const std::optional<Member> member = read_member(reader);
+    const std::optional<WrittenMember> member = next_member(reader);
     if (!member) return false;
     JsonString name;
     if (!is_inner && member->value.front() == '{' && inner.read_name(name) && has_time(inner, true))
@@ -201,7 +182,7 @@ JsonRecords Search::look_in_object(Form promised) {
         ++others_;
     }
     reader_.rewind(begin);
-    const std::optional<Member> member = read_member(reader_);
+    const std::optional<WrittenMember> member = next_member(reader_);
     if (!member) return decide(false);
     const char first = member->value.front();
     if (first != 'n' && !list_)
