@@ -34,7 +34,9 @@ void TailMessages::add(std::string_view row, std::int64_t now_ns) {
 }
 
 bool TailMessages::has_due(std::int64_t now_ns) const {
-  return !held_.empty() && (held_.begin()->first <= now_ns || held_bytes_ > kHeldBytesMax);
+  if (held_.empty()) return false;
+  const bool was_set_back = held_.rbegin()->first > now_ns + delay_ns_;
+  return held_.begin()->first <= now_ns || held_bytes_ > kHeldBytesMax || was_set_back;
 }
 
 std::string TailMessages::take(std::int64_t now_ns) {

@@ -17,7 +17,7 @@ Result<std::string> loki_tail_rows(const event::EventBatch& batch, bool categori
 
 // Holds each entry until `delay_ns` after its time, so that late ones can be sorted in. Without a
 // delay, entries keep the order in which they were added. Beyond kHeldBytesMax, the earliest are
-// due at once.
+// due at once. All are if the clock is set back, as they would wait for it to catch up.
 class TailMessages {
  public:
   static constexpr std::size_t kHeldBytesMax = std::size_t{8} << 20U;

@@ -26,6 +26,16 @@ TEST(TailMessages, ADelaySortsLateEntriesInAndHoldsNoneLonger) {
   EXPECT_EQ(messages.take(111), R"({"streams":[{"future":1}],"dropped_entries":[]})");
 }
 
+TEST(TailMessages, AClockThatIsSetBackDoesNotStallHeldEntries) {
+  TailMessages messages(false, 10);
+  messages.add(R"(1000{"a":1})", 1000);
+  messages.add(R"(1002{"b":1})", 1002);
+  EXPECT_EQ(messages.take(100), R"({"streams":[{"a":1},{"b":1}],"dropped_entries":[]})");
+  messages.add(R"(101{"c":1})", 101);
+  EXPECT_EQ(messages.take(110), "");
+  EXPECT_EQ(messages.take(111), R"({"streams":[{"c":1}],"dropped_entries":[]})");
+}
+
 TEST(TailMessages, WhatIsHeldAndEachMessageAreBounded) {
   TailMessages messages(false, 10);
   const std::string row = "1{" + std::string(TailMessages::kMessageBytes - 2, ' ') + "}";

@@ -199,6 +199,29 @@ TEST_F(DispatcherTest, FollowsNoRedirectAndGivesUpOnOldMessages) {
   EXPECT_TRUE(other_.requests().empty());
 }
 
+TEST_F(DispatcherTest, AJumpOfTheClockExpiresNoQueuedMessage) {
+  options_.clock = &clock_;
+  may_send_ = false;
+  server_.answer({"500 Broken", "200 OK"});
+  start();
+  queue({"a"});
+  clock_.set_wall_ns(clock_.wall_ns() + std::chrono::nanoseconds(48h).count());
+  may_send_ = true;
+  EXPECT_THAT(outcomes(1), ElementsAre("a: delivered"));
+}
+
+TEST_F(DispatcherTest, GivesUpAfterADayEvenIfTheClockWasSetBack) {
+  options_.clock = &clock_;
+  may_send_ = false;
+  server_.answer({"500 Broken"});
+  start();
+  queue({"a"});
+  clock_.advance(24h);
+  clock_.set_wall_ns(clock_.wall_ns() - std::chrono::nanoseconds(48h).count());
+  may_send_ = true;
+  EXPECT_THAT(outcomes(1), ElementsAre("a: gave up retrying: HTTP 500"));
+}
+
 TEST_F(DispatcherTest, AHangingReceiverDelaysNoOtherAndDoesNotBlockStopping) {
   config_.receivers.push_back({.name = "hung", .urls = {other_.url()}});
   other_.answer({ScriptedServer::kHang});

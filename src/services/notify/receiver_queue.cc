@@ -44,9 +44,11 @@ bool shorten(Message& message) {
   return had_links;
 }
 
-bool is_too_old(const DispatcherOptions& options, const Message& message) {
-  return std::chrono::nanoseconds(options.clock->wall_ns() - message.created_ns) >=
-         options.give_up_after;
+// The wall clock is read only once, so that its jumps do not expire what is queued.
+steady_clock::time_point end_of_retries(const DispatcherOptions& options, const Message& message) {
+  const std::int64_t age_ns =
+      std::max<std::int64_t>(options.clock->wall_ns() - message.created_ns, 0);
+  return options.clock->monotonic() + options.give_up_after - std::chrono::nanoseconds(age_ns);
 }
 
 bool needs_expiry(const config::ReceiverConfig& receiver, Kind kind) {
@@ -117,7 +119,8 @@ Result<> ReceiverQueue::push(Message message, Done done) {
       (!entries_.empty() && bytes_ + bytes > options_.queue_bytes_max))
     return Error{ErrorCode::kOverloaded, "the queue of receiver " + status_.name + " is full"};
   if (target_->receiver.type == config::ReceiverType::kAlertmanager) firing_.observe(message);
-  entries_.push_back(std::make_shared<Entry>(Entry{std::move(message), std::move(done), bytes}));
+  const Time end = end_of_retries(options_, message);
+  entries_.push_back(std::make_shared<Entry>(std::move(message), std::move(done), bytes, end));
   if (Entry& entry = *entries_.back(); !entry.message.deferred.empty()) {
     entry.mail = {.has_reached_some = true, .is_reported = true};
     for (const std::string& recipient : target_->recipients)
@@ -367,7 +370,7 @@ bool ReceiverQueue::settle(Entry& entry, const Verdict& verdict) {
   next_attempt_ = now + request_spacing(target_->receiver.type);
   if (verdict.action == Verdict::Action::kRetry) {
     const milliseconds wait = std::max(verdict.retry_after, backoff(options_, ++entry.failures));
-    const bool is_expired = is_too_old(options_, entry.message);
+    const bool is_expired = options_.clock->monotonic() >= entry.give_up_at;
     next_attempt_ = std::max(next_attempt_, now + (is_expired ? verdict.retry_after : wait));
     if (is_expired) entry.outcome.error = "gave up retrying: " + verdict.error;
     return is_expired;
@@ -397,7 +400,7 @@ bool ReceiverQueue::settle_mail(const Work& work, const Verdict& verdict) {
     // Mail for a recipient who stays deferred must not fill the queue of the others.
     const bool is_crowded =
         2 * entries_.size() > options_.queue_messages_max || 2 * bytes_ > options_.queue_bytes_max;
-    if (is_too_old(options_, entry.message) || (mail.has_reached_some && is_crowded)) {
+    if (options_.clock->monotonic() >= entry.give_up_at || (mail.has_reached_some && is_crowded)) {
       entry.outcome.error = (mail.has_reached_some ? "gave up retrying for some recipients: "
                                                    : "gave up retrying: ") +
                             verdict.error;

@@ -69,6 +69,7 @@ class ReceiverQueue {
     Message message;
     Done done;
     std::size_t bytes = 0;
+    Time give_up_at{};
     TargetPtr target{};  // What `bodies` were encoded for.
     Bodies bodies{};
     std::size_t next_body = 0;

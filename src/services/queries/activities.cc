@@ -104,14 +104,13 @@ void Activities::cancel_withdrawn() {
 
 void Activities::drop_expired() {
   cancel_withdrawn();
-  const std::int64_t now_ns = clock_.wall_ns();
+  const base::Clock::Monotonic now = clock_.monotonic();
   const base::MutexLock lock(mutex_);
   JobResultRoom room(options_.kept_bytes_max);
   for (auto job = jobs_.rbegin(); job != jobs_.rend(); ++job) {
-    const std::optional<std::int64_t> ended_ns = (*job)->ended_ns();
-    if (!ended_ns) continue;
-    const bool is_wanted =
-        !(*job)->may_show_deleted() && now_ns - *ended_ns < options_.job_ttl.count();
+    const std::optional<base::Clock::Monotonic> ended = (*job)->ended();
+    if (!ended) continue;
+    const bool is_wanted = !(*job)->may_show_deleted() && now - *ended < options_.job_ttl;
     if (is_wanted && room.keeps(**job)) continue;
     if (is_wanted && options_.limit_hits != nullptr)
       options_.limit_hits->note(
@@ -175,7 +174,7 @@ Result<ActivityLines> Activities::find(const GetActivity& wanted, bool cancels) 
 }
 
 Result<ActivityLines> Activities::answer(const ListRunning& message) {
-  return list(message.viewer, [](const Activity& activity) { return !activity.ended_ns(); });
+  return list(message.viewer, [](const Activity& activity) { return !activity.ended(); });
 }
 
 Result<ActivityLines> Activities::answer(const ListJobs& message) {

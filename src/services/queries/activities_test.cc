@@ -26,6 +26,19 @@ class ActivitiesTest : public testing::ServiceTest {
   Activities c_{clock_, network_.add("c"), {"c", kTtl, kTtl}};
 };
 
+TEST_F(ActivitiesTest, AJumpOfTheClockChangesNeitherElapsedTimeNorExpiry) {
+  constexpr std::int64_t kJumpNs = std::chrono::nanoseconds(10 * kTtl).count();
+  const ActivityPtr job = add_job(b_);
+  clock_.advance(std::chrono::seconds(2));
+  clock_.set_wall_ns(clock_.wall_ns() + kJumpNs);
+  job->complete({[](std::uint64_t, std::uint64_t) -> Result<std::string> { return "[]"; }}, "{}");
+  clock_.set_wall_ns(clock_.wall_ns() + kJumpNs);
+  EXPECT_THAT(get(job), ElementsAre(HasSubstr(R"("elapsed_ms":2000,)")));
+  clock_.set_wall_ns(clock_.wall_ns() - (2 * kJumpNs));
+  clock_.advance(kTtl);
+  EXPECT_THAT(get(job), ElementsAre(kExpiredJob));
+}
+
 TEST_F(ActivitiesTest, AnotherNodesJobIsPagedUntilItsResultExpires) {
   const ActivityPtr job = add_job(b_);
   clock_.advance(2 * kTtl);
@@ -47,7 +60,7 @@ TEST_F(ActivitiesTest, AKeySeesAndCancelsOnlyItsOwn) {
   EXPECT_THAT(get(job, other), IsEmpty());
   EXPECT_THAT(a_.ask(ListJobs{other}).value().items, IsEmpty());
   EXPECT_THAT(a_.ask(CancelActivity{other, job->id()}).value().items, IsEmpty());
-  EXPECT_FALSE(job->ended_ns());
+  EXPECT_FALSE(job->ended());
 
   const auth::Viewer own = auth::viewer_of(owner.get());
   EXPECT_FALSE(own.sees_all);

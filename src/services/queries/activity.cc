@@ -58,7 +58,7 @@ void Activity::on_cancel(std::function<void()> action) {
 
 void Activity::begin() {
   const base::MutexLock lock(mutex_);
-  begun_ns_ = clock_.wall_ns();
+  begun_ = clock_.monotonic();
 }
 
 void Activity::watch(const QueryView* view) {
@@ -112,12 +112,13 @@ bool Activity::may_show_deleted() const {
 
 void Activity::show(KeptResult partial) {
   const base::MutexLock lock(mutex_);
-  if (!ended_ns_) result_ = std::move(partial);
+  if (!ended_) result_ = std::move(partial);
 }
 
 bool Activity::end(std::string_view status) {
-  if (ended_ns_) return false;
+  if (ended_) return false;
   status_ = status;
+  ended_ = clock_.monotonic();
   ended_ns_ = clock_.wall_ns();
   return true;
 }
@@ -144,9 +145,9 @@ void Activity::cancel() {
   for (const auto& action : actions) action();
 }
 
-std::optional<std::int64_t> Activity::ended_ns() const {
+std::optional<base::Clock::Monotonic> Activity::ended() const {
   const base::MutexLock lock(mutex_);
-  return ended_ns_;
+  return ended_;
 }
 
 std::size_t Activity::kept_bytes() const {
@@ -169,35 +170,34 @@ Activity::Figures Activity::figures() const {
 }
 
 void Activity::write_progress(event::JsonWriter& out) const {
-  constexpr std::int64_t kNsPerMs = 1'000'000;
+  constexpr std::chrono::milliseconds kMs{1};
   const bool is_complete = status_ == "complete";
   const Figures now = figures();
   const double done = is_complete ? 1 : hides_sizes_ ? 0 : now.done;
-  const std::int64_t until_ns = ended_ns_.value_or(clock_.wall_ns());
+  const base::Clock::Monotonic until = ended_.value_or(clock_.monotonic());
   out.name("progress").begin_object();
-  out.member("phase", is_complete  ? "complete"
-                      : !begun_ns_ ? "queued"
-                      : done < 1   ? "scanning"
-                                   : "aggregating");
-  out.member("elapsed_ms", (until_ns - created_ns_) / kNsPerMs)
+  out.member("phase", is_complete ? "complete"
+                      : !begun_   ? "queued"
+                      : done < 1  ? "scanning"
+                                  : "aggregating");
+  out.member("elapsed_ms", (until - created_) / kMs)
       .member("percent", std::floor(done * 1000) / 10);
   if (!hides_sizes_) out.member("scanned", now.scanned).member("bytes", now.bytes);
   if (!hides_sizes_ && is_job()) out.member("total_estimate", std::max(rows_total_, now.scanned));
-  if (!ended_ns_ && begun_ns_ && done > 0)
-    out.member("eta_ms", std::llround(static_cast<double>(until_ns - *begun_ns_) * (1 - done) /
-                                      done / kNsPerMs));
+  if (!ended_ && begun_ && done > 0)
+    out.member("eta_ms", std::llround((until - *begun_) * (1 - done) / done / kMs));
   out.end_object();
 }
 
 void Activity::write_state(event::JsonWriter& out, std::int64_t ttl_ns) const {
   out.member("status", status_);
   write_progress(out);
-  if (!ended_ns_) return;
+  if (!ended_) return;
   out.member(status_ == "complete" ? "completed_at" : std::string(status_) + "_at",
-             event::ValueView::timestamp(*ended_ns_));
+             event::ValueView::timestamp(ended_ns_));
   if (is_job())
     out.member("expires_at",
-               event::ValueView::timestamp(*ended_ns_ + std::min(ttl_ns, INT64_MAX - *ended_ns_)));
+               event::ValueView::timestamp(ended_ns_ + std::min(ttl_ns, INT64_MAX - ended_ns_)));
   if (status_ != "failed") return;
   out.name("error")
       .begin_object()

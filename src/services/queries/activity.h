@@ -77,7 +77,7 @@ class Activity {
   // result must not be shown.
   void note_delete(const std::string& index) EXCLUDES(mutex_);
   bool may_show_deleted() const EXCLUDES(mutex_);
-  std::optional<std::int64_t> ended_ns() const EXCLUDES(mutex_);
+  std::optional<base::Clock::Monotonic> ended() const EXCLUDES(mutex_);
   std::size_t kept_bytes() const EXCLUDES(mutex_);
   // With these rows of its result, unless `limit` is 0. Errors: kOutOfBudget, they are too large.
   // It has the rights that those rows need, which job_for() checks and removes.
@@ -107,11 +107,13 @@ class Activity {
   bool hides_sizes_ = false;  // They would count the events of others.
   const base::Clock& clock_;
   const std::int64_t created_ns_;
+  const base::Clock::Monotonic created_ = clock_.monotonic();
 
   mutable base::Mutex mutex_;
   std::string_view status_ GUARDED_BY(mutex_) = "running";
-  std::optional<std::int64_t> begun_ns_ GUARDED_BY(mutex_);
-  std::optional<std::int64_t> ended_ns_ GUARDED_BY(mutex_);
+  std::optional<base::Clock::Monotonic> begun_ GUARDED_BY(mutex_);
+  std::optional<base::Clock::Monotonic> ended_ GUARDED_BY(mutex_);
+  std::int64_t ended_ns_ GUARDED_BY(mutex_) = 0;  // Only to be shown.
   std::vector<std::function<void()>> on_cancel_ GUARDED_BY(mutex_);
   const QueryView* view_ GUARDED_BY(mutex_) = nullptr;
   Figures figures_ GUARDED_BY(mutex_);
