@@ -13,8 +13,10 @@
 
 #include "data/event/attached_fields.h"
 #include "data/event/label_fields.h"
+#include "data/event/time/time_expression.h"
 #include "platform/base/ascii.h"
 #include "platform/base/shortcuts.h"
+#include "platform/base/utf8.h"
 #include "query/engine/hidden_fields.h"
 #include "query/engine/parse_query.h"
 #include "query/engine/plan/field_usage.h"
@@ -107,20 +109,42 @@ bool may_have_case(const spl2::SearchPattern& value) {
   return std::ranges::any_of(value.text, is_letter) && !event::parse_number(value.text);
 }
 
-// That the field has one of the term's values in their own case. Empty if case cannot matter.
+bool is_ordering(const spl2::SearchExpr& term) {
+  return term.kind == spl2::SearchKind::kCompare && term.op != spl2::Op::kEq &&
+         term.op != spl2::Op::kNe;
+}
+
+// The texts that compare so with `bound`, byte by byte. A search can only say that with a regex.
+std::string regex_of_order(spl2::Op op, std::string_view bound) {
+  using enum spl2::Op;
+  std::string regex;
+  std::size_t groups = 0;
+  for (; !bound.empty(); ++groups) {
+    const base::Utf8Character next = base::first_character(bound);
+    bound.remove_prefix(std::max<std::size_t>(next.bytes, 1));
+    const std::string c = fmt::format(R"(\x{{{:x}}})", static_cast<std::uint32_t>(next.code));
+    regex += op == kLt || op == kLe ? R"((?:\z|[^)" + c + R"(-\x{10ffff}]|)" + c
+                                    : R"((?:[^\x00-)" + c + "]|" + c;
+  }
+  regex += op == kLt ? R"(\z.)" : op == kLe ? R"(\z)" : op == kGt ? "." : "";
+  return regex.append(groups, ')');
+}
+
+// That the field compares with the term's values in their own case. Empty if case cannot matter.
 std::string test_of_case(const spl2::SearchExpr& term) {
+  if (term.field == kLevelField || std::ranges::none_of(term.values, may_have_case)) return {};
+  const std::string test = spl2::list_name(term.field) + "=~";
+  if (is_ordering(term) && !event::try_time_expression(term.values.front().text, 0))
+    return test + spl2::in_quotes(R"((?s)\A)" + regex_of_order(term.op, term.values.front().text));
   const bool is_like = term.kind == spl2::SearchKind::kLike;
   const bool lists_values = is_like || term.kind == spl2::SearchKind::kIn ||
                             term.op == spl2::Op::kEq || term.op == spl2::Op::kNe;
-  if (!lists_values || term.field == kLevelField ||
-      std::ranges::none_of(term.values, may_have_case))
-    return {};
+  if (!lists_values) return {};
   std::vector<std::string> choices;
   choices.reserve(term.values.size());
   for (const spl2::SearchPattern& value : term.values)
     choices.push_back(is_like ? regex_of_like(value.text) : spl2::regex_of_pattern(value));
-  return spl2::list_name(term.field) + "=~" +
-         spl2::in_quotes(fmt::format(R"((?s)\A(?:{})\z)", fmt::join(choices, "|")));
+  return test + spl2::in_quotes(fmt::format(R"((?s)\A(?:{})\z)", fmt::join(choices, "|")));
 }
 
 // Has the result `wanted` in fewer rows: a value lets a row in only in its own case, though it
@@ -131,9 +155,11 @@ Result<spl2::SearchPtr> narrowed_filter(spl2::SearchExpr expr, bool wanted) {
   if (!expr.args.empty()) return spl2::SearchPtr(std::make_shared<spl2::SearchExpr>(expr));
   std::string text = spl2::to_text(expr);
   const bool lets_in = wanted != (expr.negated || expr.op == spl2::Op::kNe);
-  if (const std::string same = lets_in ? test_of_case(expr) : ""; !same.empty())
+  if (const std::string same = lets_in || is_ordering(expr) ? test_of_case(expr) : "";
+      !same.empty())
     text += wanted ? " AND " + same
-                   : fmt::format(" OR ({}=* AND NOT {})", spl2::list_name(expr.field), same);
+                   : fmt::format(" OR ({}=* AND {}{})", spl2::list_name(expr.field),
+                                 lets_in ? "NOT " : "", same);
   // Other nodes read the names of attached fields only for a search that names them.
   if (wanted && expr.field == kTenant)
     text += fmt::format(R"( AND NOT ("{}">"" AND "{}"=*))", event::kLabelNames, kTenantUnattached);

@@ -127,6 +127,26 @@ TEST(RestrictedScan, LetsARowInOnlyByTheCaseOfItsValueButKeepsItOutInAny) {
   for (const auto& [search, shown] : cases) EXPECT_EQ(shown_of(rows, search), shown) << search;
 }
 
+TEST(RestrictedScan, LetsARowInByOrderOnlyIfItsOwnCaseFitsToo) {
+  const event::EventBatch rows = testing::batch_of_json(
+      {R"({"n":"a","f":"prod","code":9})", R"({"n":"b","f":"Prod","code":10})",
+       R"({"n":"c","f":"pro","t":"2026-01-02T00:00:00Z"})", R"({"n":"d","f":"prod2"})",
+       R"({"n":"e","f":"Test"})", R"({"n":"f","f":"Dev"})", R"({"n":"g","f":"é"})",
+       R"({"n":"h"})"});
+  const std::pair<const char*, const char*> cases[] = {{"f>=prod", "adg"},
+                                                       {"f>prod", "dg"},
+                                                       {"f<prod", "cf"},
+                                                       {"f<=prod", "abcf"},
+                                                       {"f<=Prod", "bf"},
+                                                       {"f>=prod f<=prod", "a"},
+                                                       {"f>=é", "g"},
+                                                       {"NOT f<prod", "adgh"},
+                                                       {"NOT f>Prod", "bfh"},
+                                                       {"code>9", "b"},
+                                                       {R"(t>"2026-01-01T00:00:00Z")", "c"}};
+  for (const auto& [search, shown] : cases) EXPECT_EQ(shown_of(rows, search), shown) << search;
+}
+
 // With a tenant that is attached, two that are parsed beside other attached fields, and one of a
 // document.
 event::EventBatch rows_of_tenants() {
