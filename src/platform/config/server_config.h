@@ -67,7 +67,7 @@ struct AuthConfig {
   bool enabled_for_new_store = false;  // False if auth.enabled or auth.mode is set.
   AuthMode mode{};
   bool public_metrics = true;
-  std::string public_metric_names = "auto";
+  std::string public_metric_names = "hide";
   std::string root_key_file;
   SignInConfig sign_in;
 };

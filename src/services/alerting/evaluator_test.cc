@@ -110,32 +110,50 @@ TEST_F(EvaluatorTest, AWindowRuleFiresAfterItsDelayAndResolves) {
   EXPECT_THAT(webhook_.requests()[1].body, HasSubstr("resolved"));
 }
 
-TEST_F(EvaluatorTest, TheSuccessorSendsMailOnlyToTheRecipientsThatWereDeferred) {
-  notify::ScriptedMailServer mail;
-  mail.answer("RCPT TO:<bo@", "450 greylisted");
-  config_.alerts.receivers = {{.name = "ops",
-                               .type = config::ReceiverType::kEmail,
-                               .urls = {mail.url()},
-                               .from = "lynxdb@example.com",
-                               .to = {"ann@example.com", "bo@example.com"},
-                               .requires_tls = false}};
-  a_.receivers.reload(config_);
-  b_.receivers.reload(config_);
-  const auto await_mails = [&](const std::string& address, std::size_t count) {
-    return notify::eventually([&] {
-      a_.evaluator.step();
-      return mail.inbox(address).size() == count;
-    });
-  };
-  define_rule(errors_);
-  settle(a_);
-  add_events("refused 1\nrefused 2");
-  clock_.advance(std::chrono::minutes(1));
-  ASSERT_TRUE(await_mails("ann@example.com", 1));
-  settle(a_, false);
-  EXPECT_EQ(committed().outbox.size(), 1U);
-  clock_.advance(std::chrono::minutes(4));
-  ASSERT_TRUE(await_mails("ann@example.com", 2));
+class DeferredMailTest : public EvaluatorTest {
+ protected:
+  // Leaves Ann with both mails of an alert, and Bo with neither.
+  void fire_and_resolve() {
+    mail_.answer("RCPT TO:<bo@", "450 greylisted");
+    config_.alerts.receivers = {{.name = "ops",
+                                 .type = config::ReceiverType::kEmail,
+                                 .urls = {mail_.url()},
+                                 .from = "lynxdb@example.com",
+                                 .to = {"ann@example.com", "bo@example.com"},
+                                 .requires_tls = false}};
+    a_.receivers.reload(config_);
+    b_.receivers.reload(config_);
+    const auto await_mails = [&](const std::string& address, std::size_t count) {
+      return notify::eventually([&] {
+        a_.evaluator.step();
+        return mail_.inbox(address).size() == count;
+      });
+    };
+    define_rule(errors_);
+    settle(a_);
+    add_events("refused 1\nrefused 2");
+    clock_.advance(std::chrono::minutes(1));
+    ASSERT_TRUE(await_mails("ann@example.com", 1));
+    settle(a_, false);
+    EXPECT_EQ(committed().outbox.size(), 1U);
+    clock_.advance(std::chrono::minutes(4));
+    ASSERT_TRUE(await_mails("ann@example.com", 2));
+  }
+
+  notify::ScriptedMailServer mail_;
+};
+
+TEST_F(DeferredMailTest, ADeferredRecipientEndsUpWithTheSameMailsAsTheOthers) {
+  ASSERT_NO_FATAL_FAILURE(fire_and_resolve());
+  mail_.answer("RCPT TO:<bo@", "");
+  await_empty_outbox(a_);
+  EXPECT_THAT(mail_.inbox("bo@example.com"),
+              ElementsAre(HasSubstr("FIRING"), HasSubstr("RESOLVED")));
+  EXPECT_EQ(mail_.inbox("ann@example.com"), mail_.inbox("bo@example.com"));
+}
+
+TEST_F(DeferredMailTest, TheSuccessorSendsMailOnlyToTheRecipientsThatWereDeferred) {
+  ASSERT_NO_FATAL_FAILURE(fire_and_resolve());
   const alerts::State stored = committed();
   ASSERT_EQ(stored.outbox.size(), 2U);
   EXPECT_THAT(stored.deferred,
@@ -143,13 +161,13 @@ TEST_F(EvaluatorTest, TheSuccessorSendsMailOnlyToTheRecipientsThatWereDeferred) 
 
   ASSERT_TRUE(metadata_->propose(metadata::FenceNode{a_.entry.id, a_.entry.epoch}));
   a_.evaluator.stop();
-  mail.answer("RCPT TO:<bo@", "");
+  mail_.answer("RCPT TO:<bo@", "");
   await_empty_outbox(b_);
   EXPECT_TRUE(committed().deferred.empty());
-  EXPECT_THAT(mail.inbox("bo@example.com"),
+  EXPECT_THAT(mail_.inbox("bo@example.com"),
               ElementsAre(HasSubstr("FIRING"), HasSubstr("RESOLVED")));
   // The newest message was not reported yet, and so is repeated.
-  EXPECT_THAT(mail.inbox("ann@example.com"),
+  EXPECT_THAT(mail_.inbox("ann@example.com"),
               ElementsAre(HasSubstr("FIRING"), HasSubstr("RESOLVED"), HasSubstr("RESOLVED")));
 }
 
