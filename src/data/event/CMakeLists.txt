@@ -12,7 +12,7 @@ lynxdb_module(event NO_TSAN
           time/date_order.cc time/rare_formats.cc time/time_zone.cc time/timestamp_parts.cc time/zone_scan.cc
           time/clock_lines.cc time/log_dates.cc time/zone_long_names.cc time/repeated_hour.cc parse/clock_watch.cc
           parse/cri_line.cc parse/terminal_text.cc parse/time_fields.cc parse/time_names.cc
-          parse/host_names.cc parse/shipper_names.cc parse/text_level.cc parse/wrapper.cc
+          parse/copied_names.cc parse/host_names.cc parse/shipper_names.cc parse/text_level.cc parse/wrapper.cc
           parse/container_lines.cc parse/trace_lines.cc
           parse/guessed_time.cc parse/level_marks.cc parse/security_header.cc
           parse/untimed_log.cc url_finder.cc parse/message_level.cc

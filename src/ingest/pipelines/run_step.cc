@@ -87,7 +87,7 @@ std::vector<Copy> copies_in(const EventBatch& batch, const Work& work) {
   std::optional<event::AttachedFields> attached;
   const std::string of_loki{event::kMarkBegin, static_cast<char>(event::Mark::kClasses)};
   for (const event::Field& field : batch.fields())
-    for (const std::string_view original : event::originals_of(field.name)) {
+    for (const std::string_view original : event::names_before_override(field.name)) {
       if (!attached) attached.emplace(*names);
       const std::string_view prefix(field.name.data(), original.data());
       RowMask rows(batch.rows(), true);
@@ -195,7 +195,7 @@ class RunStep final : public Step {
       const auto renamed = std::ranges::find(output.fields(), *before, &event::Field::column);
       if (is_same || renamed == output.fields().end()) continue;
       std::string& name = copy.name.replace(copy.original_at, copy.original.size(), renamed->name);
-      if (!std::ranges::contains(event::originals_of(name), renamed->name))
+      if (!std::ranges::contains(event::names_before_override(name), renamed->name))
         name = renamed->name + std::string(event::kOverriddenMetadataSuffix);
       work.renamed_copies.insert(name);
       moved.emplace_back(name, rows, values);  // Written last, because two fields may swap names.

@@ -135,7 +135,7 @@ RowMask without_second_names(const event::EventBatch& batch, const event::Field&
     for (const event::Field& other : batch.fields())
       if (other.name != field.name && event::host_rank_of(event::name_in_hit(other.name)) != 0)
         names.push_back(other.name);
-  const bool is_built_in = !names.empty() && !event::origins_of(field.name).empty();
+  const bool is_built_in = !names.empty() && !event::fields_that_fill(field.name).empty();
   for (const std::string& name : names) {
     const event::ColumnPtr* const column = batch.find(name);
     if (column == nullptr) continue;
@@ -336,7 +336,7 @@ std::vector<std::string> HiddenFields::first_names(std::string_view field) const
   const auto add_origin = [&](const std::string& name) {
     if (effect_by_name(name) > effect_by_name(field)) names.push_back(name);
   };
-  for (const std::string_view name : event::origins_of(field)) {
+  for (const std::string_view name : event::fields_that_fill(field)) {
     add_origin(std::string(name));
     for (const std::string_view prefix : hit_prefixes_)
       add_origin(std::string(prefix).append(name));

@@ -33,12 +33,10 @@ inline constexpr std::array kOverriddenPrefixes = {kOverriddenResource, kOverrid
 inline constexpr std::string_view kOverriddenMetadataSuffix = "_extracted";
 inline constexpr std::string_view kOverriddenTenantLabel = "label.tenant";
 // The parts of a name that may be the field it is a copy of: `pin` in `ddtags.pin` or `line.pin`.
-std::vector<std::string_view> originals_of(std::string_view copy);
+std::vector<std::string_view> names_before_override(std::string_view copy);
 
 // The fields that may fill a built-in one; none for other fields. `host` may also come from any
 // name with a host_rank_of(), of which there are too many to list.
-std::vector<std::string_view> origins_of(std::string_view field);
-// False only if `pattern`, in which `*` is a wildcard, fits no such name behind `prefix`.
-bool may_spell_host(std::string_view pattern, std::string_view prefix);
+std::vector<std::string_view> fields_that_fill(std::string_view field);
 
 }  // namespace lynxdb::event

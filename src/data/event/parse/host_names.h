@@ -20,8 +20,19 @@ inline constexpr std::uint8_t kResourceHostRank = kExportHostRank + 1;
 inline constexpr std::uint8_t kNodeRank = kExportHostRank + 2;
 inline constexpr std::uint8_t kHostRanks = kNodeRank;
 
+inline constexpr std::string_view kResourceHostName = "resource.attributes.host.name";
+inline constexpr std::array<std::string_view, 6> kNodeNames = {
+    "kubernetes.host",           // Fluent Bit, Fluentd
+    "kubernetes.pod_node_name",  // Vector
+    "kubernetes.node.name",      // Beats
+    "k8s.node.name",             // OpenTelemetry
+    "k8s_node_name",             // The same in Loki's metadata
+    "resource.attributes.k8s.node.name"};
+
 // 1 = first choice, 0 = no name of a host.
 std::uint8_t host_rank_of(std::string_view name);
+// False only if `pattern`, in which `*` is a wildcard, fits no host name behind `prefix`.
+bool may_spell_host(std::string_view pattern, std::string_view prefix);
 // kResourceHostRank, kNodeRank or 0.
 std::uint8_t node_rank_of(std::string_view name);
 // Whether such a name is below an object of this name.

@@ -175,7 +175,7 @@ class MaskStep final : public Step {
         field == kErrorField || (field == event::kId && !work.has_client_ids))
       return FieldRole::kIgnored;
     const auto covers = [this](std::string_view name) { return is_covered(name); };
-    if (covers(field) || std::ranges::any_of(event::originals_of(field), covers))
+    if (covers(field) || std::ranges::any_of(event::names_before_override(field), covers))
       return has_pattern() ? FieldRole::kSearched : FieldRole::kSecret;
     return has_pattern() && !spec_.fields.empty() ? FieldRole::kCopies : FieldRole::kSearched;
   }
