@@ -16,7 +16,7 @@
 #include "data/event/time/time_expression.h"
 #include "platform/base/ascii.h"
 #include "platform/base/shortcuts.h"
-#include "platform/base/utf8.h"
+#include "platform/base/utf8_decoding.h"
 #include "query/engine/hidden_fields.h"
 #include "query/engine/parse_query.h"
 #include "query/engine/plan/field_usage.h"
