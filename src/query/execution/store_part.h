@@ -1,6 +1,7 @@
 // Parts of the stored events that no query can name: for those who read a store piece by piece.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <vector>
 
@@ -8,6 +9,13 @@ namespace lynxdb::query {
 
 // An offset for each partition.
 using LogPosition = std::vector<std::uint64_t>;
+
+inline std::uint64_t events_between(const LogPosition& from, const LogPosition& to) {
+  std::uint64_t events = 0;
+  for (std::size_t i = 0; i < std::min(from.size(), to.size()); ++i)
+    events += to[i] - std::min(from[i], to[i]);
+  return events;
+}
 
 // The events with from <= offset < to; both have the same size.
 struct LogWindow {

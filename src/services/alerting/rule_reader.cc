@@ -15,18 +15,11 @@ constexpr std::chrono::seconds kRuleViewTimeout{10};
 constexpr std::chrono::seconds kRuleViewLifetime{5};
 constexpr std::uint64_t kEventsPerEvaluationMax = std::uint64_t{1} << 24U;
 
-std::uint64_t events_between(const query::LogPosition& from, const query::LogPosition& to) {
-  std::uint64_t events = 0;
-  for (std::size_t i = 0; i < std::min(from.size(), to.size()); ++i)
-    events += to[i] - std::min(from[i], to[i]);
-  return events;
-}
-
 // After a long outage an event rule reads the log in parts, and smaller ones if they fail.
 query::LogPosition next_cursor(const TickRequest& request, query::LogPosition end) {
   const std::uint64_t events_max =
       kEventsPerEvaluationMax >> std::min<std::uint64_t>(request.failures, 8);
-  const std::uint64_t parts = (events_between(request.cursor, end) / events_max) + 1;
+  const std::uint64_t parts = (query::events_between(request.cursor, end) / events_max) + 1;
   for (std::size_t i = 0; i < end.size(); ++i)
     end[i] = request.cursor[i] + ((end[i] - request.cursor[i] + parts - 1) / parts);
   return end;
@@ -34,7 +27,7 @@ query::LogPosition next_cursor(const TickRequest& request, query::LogPosition en
 
 // The position after the first half of the events, which has at least one.
 query::LogPosition halfway(query::LogPosition from, const query::LogPosition& to) {
-  std::uint64_t left = (events_between(from, to) + 1) / 2;
+  std::uint64_t left = (query::events_between(from, to) + 1) / 2;
   for (std::size_t i = 0; i < std::min(from.size(), to.size()); ++i) {
     const std::uint64_t step = std::min(left, to[i] - std::min(from[i], to[i]));
     from[i] += step;
@@ -47,7 +40,7 @@ Result<> read_new_matches(const alerts::Runner& runner, const alerts::Rule& rule
                           const TickRequest& request, const query::LogPosition& end,
                           TickResult& result) {
   const bool is_narrowing =
-      !result.lost_events && events_between(request.cursor, request.costly_before) > 0;
+      !result.lost_events && query::events_between(request.cursor, request.costly_before) > 0;
   if (is_narrowing) result.costly_before = request.costly_before;
   result.cursor =
       is_narrowing ? halfway(request.cursor, request.costly_before) : next_cursor(request, end);
@@ -55,7 +48,7 @@ Result<> read_new_matches(const alerts::Runner& runner, const alerts::Rule& rule
       read_matches(runner, rule, request.tick_ns, {request.cursor, result.cursor}, request.known);
   if (rows || rows.error().cause != ErrorCause::kCostlySearch) {
     result.rows = TRY(std::move(rows));
-  } else if (events_between(request.cursor, result.cursor) > 1) {
+  } else if (query::events_between(request.cursor, result.cursor) > 1) {
     result.costly_before = std::exchange(result.cursor, request.cursor);
   } else {
     result.costly_before.clear();

@@ -5,7 +5,7 @@ lynxdb_module(auth
   TESTS   ../../ingest/core/testing/memory_sink.cc audit_log_test.cc keyring_test.cc person_test.cc token_test.cc
           access_test.cc ownership_test.cc reads_test.cc rights_test.cc role_test.cc keyring_tokens_test.cc rotation_test.cc
           authority_test.cc
-  DEPS    base config event ingest metadata
+  DEPS    base config s3 event ingest metadata
   LIBS    OpenSSL::Crypto absl::strings)
 lynxdb_proto(auth author_person.proto)
 lynxdb_proto(auth key_secrets.proto)

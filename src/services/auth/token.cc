@@ -2,13 +2,13 @@
 
 #include <absl/strings/escaping.h>
 #include <openssl/rand.h>
-#include <openssl/sha.h>
 #include <strings.h>
 
 #include <algorithm>
 #include <array>
 
 #include "platform/base/check.h"
+#include "platform/s3/digest.h"
 
 namespace lynxdb::auth {
 namespace {
@@ -55,10 +55,7 @@ bool is_token(std::string_view text) {
 std::string_view token_prefix(std::string_view token) { return token.substr(0, kPrefixBytes); }
 
 std::string token_hash(std::string_view token) {
-  std::array<unsigned char, SHA256_DIGEST_LENGTH> hash{};
-  LYNXDB_CHECK(::SHA256(reinterpret_cast<const unsigned char*>(token.data()), token.size(),
-                        hash.data()) != nullptr);
-  return {hash.begin(), hash.end()};
+  return std::string(s3::as_text(s3::sha256(token)));
 }
 
 Credentials read_authorization(std::string_view header) {

@@ -2,5 +2,5 @@
 lynxdb_module(signin
   SOURCES answers.cc claims.cc json.cc provider.cc signature.cc transport.cc
   TESTS   claims_test.cc provider_test.cc signature_test.cc
-  DEPS    base config client
+  DEPS    base config client s3
   LIBS    OpenSSL::Crypto absl::strings)

@@ -3,7 +3,6 @@
 #include <absl/strings/escaping.h>
 #include <absl/strings/str_replace.h>
 #include <openssl/rand.h>
-#include <openssl/sha.h>
 
 #include <array>
 #include <chrono>
@@ -12,6 +11,7 @@
 #include "platform/base/check.h"
 #include "platform/base/percent_encoding.h"
 #include "platform/client/address.h"
+#include "platform/s3/digest.h"
 #include "services/signin/json.h"
 #include "services/signin/signature.h"
 
@@ -31,12 +31,7 @@ std::string make_attempt() {
   return to_base64url({reinterpret_cast<const char*>(random.data()), random.size()});
 }
 
-std::string hashed(std::string_view text) {
-  std::array<unsigned char, SHA256_DIGEST_LENGTH> hash{};
-  LYNXDB_CHECK(::SHA256(reinterpret_cast<const unsigned char*>(text.data()), text.size(),
-                        hash.data()) != nullptr);
-  return to_base64url({reinterpret_cast<const char*>(hash.data()), hash.size()});
-}
+std::string hashed(std::string_view text) { return to_base64url(s3::as_text(s3::sha256(text))); }
 
 // Whoever sees one of them in an address learns nothing of the attempt or of the others.
 std::string derived(std::string_view purpose, std::string_view attempt) {

@@ -29,12 +29,6 @@ constexpr std::chrono::seconds kSlowTime{5};
 constexpr std::uint64_t kSlowEventsMin = 1000;
 constexpr std::chrono::seconds kWatchedTime{10};
 
-std::uint64_t events_between(const query::LogPosition& from, const query::LogPosition& to) {
-  std::uint64_t events = 0;
-  for (std::size_t i = 0; i < to.size(); ++i) events += to[i] - std::min(from[i], to[i]);
-  return events;
-}
-
 class TailSession : TailParts {
  public:
   explicit TailSession(const TailParts& parts)
@@ -72,7 +66,7 @@ class TailSession : TailParts {
       return Error{ErrorCode::kConflict,
                    "Last-Event-ID is from another server, or refers to events that were lost",
                    "leave it out to begin with the newest events"};
-    backlog_ = events_between(cursor_.window.to, end);
+    backlog_ = query::events_between(cursor_.window.to, end);
     // What is wrong with the query or the key is found here, and gets a status of its own.
     TRY(start(view, query.live, {end, end}));
     stream.open();
@@ -84,8 +78,8 @@ class TailSession : TailParts {
     ViewPtr view = TRY(views.view(cursor_.window.from));
     const query::LogPosition end = view->log_end();
     // A shared view may be a moment older than the one before.
-    if (events_between(end, cursor_.window.to) > 0) return wait_for_newer_view();
-    if (is_too_slow(events_between(cursor_.window.to, end)))
+    if (query::events_between(end, cursor_.window.to) > 0) return wait_for_newer_view();
+    if (is_too_slow(query::events_between(cursor_.window.to, end)))
       return drop_up_to(std::move(view), end);
     if (!cursor_.is_catching_up && cursor_.window.from == cursor_.window.to && !open_window(end))
       return false;
@@ -117,7 +111,8 @@ class TailSession : TailParts {
   }
 
   Result<bool> wait_for_newer_view() {
-    if (events_between(TRY(views.whole_view())->log_end(), cursor_.window.to) == 0) return false;
+    if (query::events_between(TRY(views.whole_view())->log_end(), cursor_.window.to) == 0)
+      return false;
     return Error{ErrorCode::kConflict,
                  "a partition was recovered without events that this tail has shown",
                  "start the tail again"};
@@ -125,7 +120,7 @@ class TailSession : TailParts {
 
   // The same share of what each partition has, so that they advance together in time.
   bool open_window(const query::LogPosition& end) {
-    const std::uint64_t events = events_between(cursor_.window.from, end);
+    const std::uint64_t events = query::events_between(cursor_.window.from, end);
     if (events == 0) return false;
     const std::uint64_t windows = (events + window_events_ - 1) / window_events_;
     for (std::size_t i = 0; i < end.size(); ++i)

@@ -1,13 +1,12 @@
 #include "storage/backup/repository.h"
 
 #include <algorithm>
-#include <array>
-#include <ctime>
 #include <map>
 #include <set>
 #include <utility>
 
 #include "consensus/metadata/live_objects.h"
+#include "data/event/time/time_format.h"
 #include "platform/base/parallel.h"
 #include "platform/base/random_id.h"
 
@@ -31,12 +30,7 @@ Result<StoredSizes> stored_sizes(io::ObjectStore& store, std::string_view prefix
 }
 
 std::string new_backup_id(std::int64_t created_ns) {
-  const std::time_t seconds = created_ns / 1'000'000'000;
-  std::tm utc{};
-  std::array<char, 32> text{};
-  const std::size_t size =
-      std::strftime(text.data(), text.size(), "%Y%m%dT%H%M%SZ-", ::gmtime_r(&seconds, &utc));
-  return std::string(text.data(), size) + base::random_id().substr(0, 6);
+  return event::format_time(created_ns, "%Y%m%dT%H%M%SZ-") + base::random_id().substr(0, 6);
 }
 
 BackupInfo summarize(std::string id, const Manifest& manifest) {
