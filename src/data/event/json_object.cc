@@ -34,7 +34,9 @@ Result<std::vector<JsonMember>> read_json_object(std::string_view text, Repeated
   return members;
 }
 
-Result<> check_known(std::span<const JsonMember> members, std::span<const std::string_view> known) {
+Result<std::vector<JsonMember>> read_known_members(std::string_view json,
+                                                   std::span<const std::string_view> known) {
+  std::vector<JsonMember> members = TRY(read_json_object(json, RepeatedMember::kRefused));
   for (const JsonMember& member : members) {
     if (std::ranges::find(known, member.name) != known.end()) continue;
     Error error{ErrorCode::kInvalidArgument, "unknown field '" + member.name + "'"};
@@ -42,7 +44,7 @@ Result<> check_known(std::span<const JsonMember> members, std::span<const std::s
       error.suggestion = "did you mean " + *nearest + "?";
     return error;
   }
-  return {};
+  return members;
 }
 
 }  // namespace lynxdb::event

@@ -30,7 +30,9 @@ enum class RepeatedMember : std::uint8_t {
 // Members in order. Errors: kParse when `text` is no JSON object in UTF-8; of a repeated member.
 Result<std::vector<JsonMember>> read_json_object(std::string_view text, RepeatedMember repeated);
 
-// kInvalidArgument naming the first member that is not in `known`, with the nearest known name.
-Result<> check_known(std::span<const JsonMember> members, std::span<const std::string_view> known);
+// The same for an object whose members may occur once. kInvalidArgument names the first member that
+// is not in `known`, with the nearest known name.
+Result<std::vector<JsonMember>> read_known_members(std::string_view json,
+                                                   std::span<const std::string_view> known);
 
 }  // namespace lynxdb::event

@@ -97,6 +97,9 @@ class ValueView {
   std::string_view as_string() const {
     return {static_cast<const char*>(pointer_), static_cast<std::size_t>(word_)};
   }
+  std::string_view string_or(std::string_view otherwise) const {
+    return type() == Type::kString ? as_string() : otherwise;
+  }
   std::size_t list_size() const { return size_; }
   ValueView list_at(std::size_t i) const;
   // The same value as it prints when nobody says how: a float without its fraction digits.

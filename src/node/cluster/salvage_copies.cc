@@ -1,6 +1,7 @@
 #include "node/cluster/salvage_copies.h"
 
 #include <algorithm>
+#include <array>
 #include <limits>
 #include <string>
 #include <unordered_map>
@@ -32,11 +33,8 @@ struct EventPrint {
 
 EventPrint print_of(const event::EventBatch& events, std::size_t row, std::string_view index) {
   EventPrint print{base::xxh3(index), events.cell(event::kTime, row).as_int()};
-  for (const std::string_view field : {event::kHost, event::kSource, event::kRaw}) {
-    const event::ValueView value = events.cell(field, row);
-    print.text =
-        base::xxh3(value.type() == event::Type::kString ? value.as_string() : "", print.text);
-  }
+  for (const std::string_view field : {event::kHost, event::kSource, event::kRaw})
+    print.text = base::xxh3(events.cell(field, row).string_or(""), print.text);
   return print;
 }
 
@@ -44,9 +42,8 @@ EventPrint print_of(const event::EventBatch& events, std::size_t row, std::strin
 // that its sender may log again.
 bool may_have_receipt_time(const event::EventBatch& events) {
   if (events.rows() != 1) return true;
-  const event::ValueView line = events.cell(event::kRaw, 0);
-  return line.type() == event::Type::kString &&
-         line.as_string().find_first_of("0123456789") != std::string_view::npos;
+  const std::string_view line = events.cell(event::kRaw, 0).string_or("");
+  return line.find_first_of("0123456789") != std::string_view::npos;
 }
 
 class CopyFinder {
@@ -58,11 +55,9 @@ class CopyFinder {
     const bool has_client_id = !batch.batch_id.empty() && !base::parse_generated_id(batch.batch_id);
     Batch salvaged{.offset = batch.base_offset, .has_receipt_time = may_have_receipt_time(events)};
     for (std::size_t row = 0; row < events.rows(); ++row) {
-      const event::ValueView index = events.cell(event::kIndex, row);
       // Without their text, events cannot be told apart.
       if (events.cell(event::kRaw, row).type() != event::Type::kString) return {};
-      const std::string_view name =
-          index.type() == event::Type::kString ? index.as_string() : "main";
+      const std::string_view name = events.cell(event::kIndex, row).string_or("main");
       if (!indexes_.contains(name)) indexes_.emplace(name);
       const EventPrint& print = salvaged.events.emplace_back(print_of(events, row, name));
       stored_.try_emplace(print.with_time());
@@ -165,10 +160,9 @@ class CopyFinder {
 
 Result<> read_compared_fields(scan::SegmentOpener& segments, const metadata::SegmentEntry& entry,
                               const TakeEvents& take) {
-  std::vector<std::string> fields;
-  for (const std::string_view field : {event::kTime, event::kHost, event::kSource, event::kRaw,
-                                       segment::kLogPartition, segment::kLogOffset})
-    fields.emplace_back(field);
+  const std::vector<std::string> fields(
+      std::from_range, std::array{event::kTime, event::kHost, event::kSource, event::kRaw,
+                                  segment::kLogPartition, segment::kLogOffset});
   const auto reader = TRY(segments.open(entry));
   for (std::size_t group = 0; group < reader->footer().row_groups.size(); ++group) {
     event::EventBatch events = TRY(reader->read(group, fields));

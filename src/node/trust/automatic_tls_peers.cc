@@ -29,10 +29,6 @@ std::chrono::nanoseconds time_held(std::optional<base::SteadyTime>& since, bool 
   return since ? base::steady_now() - *since : std::chrono::nanoseconds(0);
 }
 
-void append_listed(std::string& list, const std::string& item) {
-  list += (list.empty() ? "" : ", ") + item;
-}
-
 }  // namespace
 
 bool AutomaticTls::may_be_member(const std::string& address) const {
@@ -170,7 +166,7 @@ void AutomaticTls::judge_admission(const Shared& shared) {
         outcome.tried - outcome.since < kHandshakePatience)
       continue;
     ++stranger_count;
-    append_listed(strangers, outcome.who());
+    strangers += (strangers.empty() ? "" : ", ") + outcome.who();
   }
   std::optional<Error> refusal;
   if (is_formed ? stranger_count > friends : 2 * stranger_count > config_.cluster.seeds.size())

@@ -79,8 +79,7 @@ Result<std::string> readable_history(const alerts::Runner& runner, alerts::Scan 
 
 Result<alerts::Labels> read_test_request(std::string_view body) {
   constexpr auto kMembers = std::to_array<std::string_view>({"rules", "from", "to", "timeout"});
-  const auto members = TRY(event::read_json_object(body, event::RepeatedMember::kRefused));
-  TRY(event::check_known(members, kMembers));
+  const auto members = TRY(event::read_known_members(body, kMembers));
   alerts::Labels texts = {{"from", "-7d"}, {"to", "now"}};
   for (const event::JsonMember& member : members) {
     if (member.value.type() != event::Type::kString || member.value.as_string().empty())

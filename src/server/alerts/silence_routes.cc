@@ -37,8 +37,7 @@ Result<std::string> silence_text(const event::JsonMember& member) {
 Result<Silence> read_silence(std::string_view body, std::int64_t now_ns) {
   constexpr auto kMembers = std::to_array<std::string_view>(
       {"rule", "group", "labels", "from", "tz", "for", "comment", "audience"});
-  const auto members = TRY(event::read_json_object(body, event::RepeatedMember::kRefused));
-  TRY(event::check_known(members, kMembers));
+  const auto members = TRY(event::read_known_members(body, kMembers));
   Silence silence{.id = "sil_" + base::random_id().substr(0, 12), .starts_ns = now_ns};
   alerts::Labels texts;
   for (const event::JsonMember& member : members) {

@@ -126,8 +126,7 @@ void write_rewrite_estimate(event::JsonWriter& out, std::uint64_t visible_events
 Result<DeleteRequest> read_delete_request(std::string_view body) {
   constexpr auto kMembers = std::to_array<std::string_view>(
       {"index", "filter", "from", "to", "tz", "dialect", "dry_run", "now"});
-  const auto members = TRY(event::read_json_object(body, event::RepeatedMember::kRefused));
-  TRY(event::check_known(members, kMembers));
+  const auto members = TRY(event::read_known_members(body, kMembers));
   DeleteRequest request;
   for (const event::JsonMember& member : members) TRY(set_delete_member(member, request));
   if (request.dialect == spl2::Dialect::kLogql)

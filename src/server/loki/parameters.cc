@@ -200,10 +200,6 @@ ApiError loki_error(const Error& error, std::string_view text) {
   return api;
 }
 
-Response loki_json_response(std::string json, int status) {
-  return Response{.status = status, .body = std::move(json)};
-}
-
 Response loki_refusal(const Request& /*request*/, const ApiError& error) {
   return Response{.status = error.status,
                   .content_type = std::string(kPlainText),

@@ -63,7 +63,6 @@ Result<query::LogqlScope> loki_scope(const Request& request, const spl2::LogqlOp
 
 // With Loki's status. The error's span, if any, becomes a line and column of `text`.
 ApiError loki_error(const Error& error, std::string_view text = {});
-Response loki_json_response(std::string json, int status = 200);
 // One line of plain text, which Grafana displays. Fits Route::refusal.
 Response loki_refusal(const Request& request, const ApiError& error);
 

@@ -129,7 +129,7 @@ Result<std::string> metric_json(const LokiQuery& query, const logql::Expr& expr,
     if (current) out.end_object();
   };
   const auto take = [&](const event::EventBatch& batch, std::size_t row) -> Result<bool> {
-    const std::string_view labels = loki_text(batch, query::kLogqlLabels, row);
+    const std::string_view labels = batch.cell(query::kLogqlLabels, row).string_or("");
     if (!is_matrix || current != labels) {
       if (++series_count > series_max) return false;
       end_series();
@@ -140,7 +140,7 @@ Result<std::string> metric_json(const LokiQuery& query, const logql::Expr& expr,
       if (is_matrix) out.begin_array();
     }
     write_loki_point(batch.cell(event::kTime, row).as_int(),
-                     loki_text(batch, query::kLogqlValue, row), out);
+                     batch.cell(query::kLogqlValue, row).string_or(""), out);
     query.context.count_returned(1);
     TRY(check_loki_size(result.size()));
     TRY(query.context.answer_memory()->resize(2 * result.size()));

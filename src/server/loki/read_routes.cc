@@ -47,7 +47,7 @@ void submit_loki_query(HttpQueries& service, const ExchangePtr& exchange, LokiEn
   const auto work = [&service, exchange, endpoint, parameters](queries::QueryContext& context) {
     const Request& request = exchange->request();
     Result<std::string> json = call_loki_endpoint(endpoint, context, request, *parameters);
-    if (json) return loki_json_response(*std::move(json));
+    if (json) return Response{.body = *std::move(json)};
     service.count_failure(json.error());
     return refusal_response(loki_refusal, request,
                             loki_error(json.error(), parameters->get("query")));
@@ -103,10 +103,10 @@ void add_loki_read_routes(Router& router, Api& api) {
     });
   }
   add_loki_read_route(router, "status/buildinfo", [&api](const ExchangePtr& exchange) {
-    exchange->respond(loki_json_response(loki_build_json(api)));
+    exchange->respond(Response{.body = loki_build_json(api)});
   });
   add_loki_read_route(router, "drilldown-limits", [&api](const ExchangePtr& exchange) {
-    exchange->respond(loki_json_response(drilldown_limits_json(api)));
+    exchange->respond(Response{.body = drilldown_limits_json(api)});
   });
 }
 

@@ -37,7 +37,7 @@ Response accepted_rule_change(const catalog::Plan& plan) {
   for (const auto* sentences : {&plan.warnings, &plan.notes})
     for (const std::string& sentence : *sentences) out.string(sentence);
   out.end_array();
-  return loki_json_response(out.finish(), 202);
+  return {.status = 202, .body = out.finish()};
 }
 
 std::optional<RulerGroup> read_stored_ruler_group(const metadata::RecordPtr& record) {
@@ -111,13 +111,13 @@ class Ruler {
 
   Result<Response> rule_states(const Request& request) const {
     const std::vector<RulerGroup> groups = TRY(addressed_groups(request));
-    return loki_json_response(
-        TRY(prometheus_rules_json(groups, states(request), LokiParameters(request))));
+    return Response{
+        .body = TRY(prometheus_rules_json(groups, states(request), LokiParameters(request)))};
   }
 
   Result<Response> active_alerts(const Request& request) const {
     const std::vector<RulerGroup> groups = TRY(addressed_groups(request));
-    return loki_json_response(prometheus_alerts_json(groups, states(request)));
+    return Response{.body = prometheus_alerts_json(groups, states(request))};
   }
 
  private:

@@ -42,17 +42,12 @@ void write_labels(const logql::Labels& labels, event::JsonWriter& out) {
   out.end_object();
 }
 
-std::string_view loki_text(const event::EventBatch& batch, std::string_view name, std::size_t row) {
-  const event::ValueView value = batch.cell(name, row);
-  return value.type() == event::Type::kString ? value.as_string() : std::string_view();
-}
-
 Result<LokiEntry> loki_entry(const event::EventBatch& batch, std::size_t row) {
   std::optional<logql::Labels> labels =
-      logql::decode_labels(loki_text(batch, query::kLogqlLabels, row));
+      logql::decode_labels(batch.cell(query::kLogqlLabels, row).string_or(""));
   if (!labels) return Error{ErrorCode::kCorruption, "the labels of a result cannot be decoded"};
-  return LokiEntry{batch.cell(event::kTime, row).as_int(), loki_text(batch, event::kRaw, row),
-                   *std::move(labels)};
+  return LokiEntry{batch.cell(event::kTime, row).as_int(),
+                   batch.cell(event::kRaw, row).string_or(""), *std::move(labels)};
 }
 
 void StreamsJson::add(const LokiEntry& entry) {

@@ -24,9 +24,6 @@ void write_encoding_flags(event::JsonWriter& out);
 // {"name": "value", ...}
 void write_labels(const logql::Labels& labels, event::JsonWriter& out);
 
-// Empty if the batch lacks the column.
-std::string_view loki_text(const event::EventBatch& batch, std::string_view name, std::size_t row);
-
 // Borrows from its batch.
 struct LokiEntry {
   std::int64_t time_ns = 0;

@@ -41,8 +41,7 @@ struct PipelineTest {
 Result<PipelineTest> read_pipeline_test(std::string_view body) {
   static constexpr std::string_view kKnown[] = {"definitions", "events", "index", "source",
                                                 "sourcetype",  "host",   "limit"};
-  const auto members = TRY(event::read_json_object(body, event::RepeatedMember::kRefused));
-  TRY(event::check_known(members, kKnown));
+  const auto members = TRY(event::read_known_members(body, kKnown));
   PipelineTest test;
   for (const event::JsonMember& member : members) {
     if (member.name == "limit") {

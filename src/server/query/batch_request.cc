@@ -18,8 +18,7 @@ Result<BatchRequest::Query> read_batch_query(std::string_view json, std::size_t 
       std::to_array<std::string_view>({"id", "q", "limit", "max_value_bytes", "filters"});
   if (!json.starts_with('{'))
     return Error{ErrorCode::kInvalidArgument, "expected an object", R"(send {"q": "QUERY"})"};
-  auto members = TRY(event::read_json_object(json, event::RepeatedMember::kRefused));
-  TRY(event::check_known(members, kMembers));
+  auto members = TRY(event::read_known_members(json, kMembers));
   BatchRequest::Query query{.id = std::to_string(position), .request = {}, .filters = {}};
   for (event::JsonMember& member : members) {
     if (member.json == "null") continue;
@@ -54,8 +53,7 @@ Result<BatchRequest> read_batch_request(std::string_view body) {
   constexpr auto kMembers =
       std::to_array<std::string_view>({"queries", "from", "to", "tz", "filters", "variables",
                                        "cache", "partial_results", "dialect"});
-  auto members = TRY(event::read_json_object(body, event::RepeatedMember::kRefused));
-  TRY(event::check_known(members, kMembers));
+  auto members = TRY(event::read_known_members(body, kMembers));
   BatchRequest batch;
   for (event::JsonMember& member : members) {
     if (member.json == "null") continue;

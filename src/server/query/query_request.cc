@@ -171,8 +171,7 @@ Result<std::vector<Field>> fields_of(const Request& request) {
     return fields;
   }
   std::vector<event::JsonMember> members =
-      TRY(event::read_json_object(request.body_view(), event::RepeatedMember::kRefused));
-  TRY(event::check_known(members, kKnown));
+      TRY(event::read_known_members(request.body_view(), kKnown));
   TRY(check_spellings(members));
   for (event::JsonMember& member : members) {
     const bool is_structure = member.json.starts_with('{') || member.json.starts_with('[');

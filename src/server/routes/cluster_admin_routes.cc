@@ -45,9 +45,7 @@ Result<> read_recovery(const Request& request, ClusterWish& wish) {
                      "a partition is only recovered with {\"accept_loss\": true}",
                      "events that were acknowledged may be lost: start its nodes if you can"};
   if (request.body_view().empty()) return wanted;
-  const auto members =
-      TRY(event::read_json_object(request.body_view(), event::RepeatedMember::kRefused));
-  TRY(event::check_known(members, kRecoveryMembers));
+  const auto members = TRY(event::read_known_members(request.body_view(), kRecoveryMembers));
   bool accepts = false;
   for (const event::JsonMember& member : members) {
     if (member.name == "accept_loss") {

@@ -110,10 +110,6 @@ class McpBackend final : public mcp::Backend {
   queries::QueryContext& context_;
 };
 
-Response mcp_response(int status, std::string json) {
-  return Response{.status = status, .body = std::move(json)};
-}
-
 std::string mcp_tool_failure(const mcp::ToolCall& call, const ApiError& error) {
   return call.failure(auth::redacted(error.message), auth::redacted(error.suggestion));
 }
@@ -121,11 +117,10 @@ std::string mcp_tool_failure(const mcp::ToolCall& call, const ApiError& error) {
 // `message` is a tool call or a batch.
 Response answer_mcp_calls(const mcp::Message& message,
                           const std::function<std::string(const mcp::ToolCall&)>& run) {
-  if (const auto* call = std::get_if<mcp::ToolCall>(&message)) return mcp_response(200, run(*call));
+  if (const auto* call = std::get_if<mcp::ToolCall>(&message)) return {.body = run(*call)};
   std::string json = std::get<mcp::Batch>(message).answer(
       [&](const mcp::Batch::Call& one) { return run(one.call); });
-  const int status = json.empty() ? 202 : 200;
-  return mcp_response(status, std::move(json));
+  return {.status = json.empty() ? 202 : 200, .body = std::move(json)};
 }
 
 // For calls that the query pool did not run.
@@ -153,9 +148,9 @@ void answer_mcp(Api& api, const ExchangePtr& exchange) {
                                  request.headers.get("Mcp-Name")};
   const mcp::Message message = mcp::read_message(request.body_view(), api.version, &headers);
   if (const auto* reply = std::get_if<mcp::Reply>(&message))
-    return exchange->respond(mcp_response(reply->http_status, reply->json));
+    return exchange->respond(Response{.status = reply->http_status, .body = reply->json});
   if (std::holds_alternative<mcp::Notification>(message))
-    return exchange->respond(mcp_response(202, ""));
+    return exchange->respond(Response{.status = 202});
   const std::string calls = describe_mcp_calls(message);
   if (calls.empty()) return exchange->respond(answer_mcp_calls(message, nullptr));
   const auto work = [&api, message](queries::QueryContext& context) {
@@ -219,7 +214,7 @@ void add_mcp_route(Router& router, Api& api, const std::vector<std::string>& cor
       {.method = Method::kOptions,
        .pattern = "/mcp",
        .needs = auth::Permission::kNone,
-       .handler = [](const ExchangePtr& exchange) { exchange->respond(mcp_response(204, "")); },
+       .handler = [](const ExchangePtr& exchange) { exchange->respond(Response{.status = 204}); },
        .vague = true});
 }
 

@@ -95,8 +95,7 @@ Response begin_sign_in(Api& api, const SignInSetup& setup, const Request& reques
 
 Result<signin::Arrival> read_arrival(std::string_view body) {
   constexpr auto kMembers = std::to_array<std::string_view>({"attempt", "answer"});
-  const auto members = TRY(event::read_json_object(body, event::RepeatedMember::kRefused));
-  TRY(event::check_known(members, kMembers));
+  const auto members = TRY(event::read_known_members(body, kMembers));
   std::string attempt;
   Parameters answer;
   for (const event::JsonMember& member : members) {

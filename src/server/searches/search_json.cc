@@ -35,8 +35,7 @@ Result<SavedSearch> read_search_request(std::string_view body, SavedSearch searc
   constexpr auto kTaken = std::to_array<std::string_view>(
       {"name", "q", "from", "to", "view", "schedule", "tz", "notify", "dialect", "runs", "id",
        "created_at", "updated_at", "bound_to", "team", "author", "shared", "trusted"});
-  const auto members = TRY(event::read_json_object(body, event::RepeatedMember::kRefused));
-  TRY(event::check_known(members, kTaken));
+  const auto members = TRY(event::read_known_members(body, kTaken));
   for (const catalog::SearchMember& wanted : catalog::kSearchMembers) {
     const auto sent = std::ranges::find(members, wanted.api_name, &event::JsonMember::name);
     if (sent != members.end())

@@ -12,11 +12,6 @@
 namespace lynxdb::server {
 namespace {
 
-std::string_view first_label(const event::EventBatch& batch, std::string_view name) {
-  const event::ValueView value = batch.cell(name, 0);
-  return value.type() == event::Type::kString ? value.as_string() : "";
-}
-
 shippers::Identity sender_of(const Request& request, std::string_view protocol) {
   return shippers::identify(
       request.is_grpc ? "otlp-grpc" : protocol, request.client, request.headers.get("User-Agent"),
@@ -143,9 +138,9 @@ void Delivery::on_parsed(const event::EventBatch& batch) {
 
 void Delivery::on_processed(const event::EventBatch& batch) {
   const base::MutexLock lock(mutex_);
-  index_ = first_label(batch, event::kIndex);
+  index_ = batch.cell(event::kIndex, 0).string_or("");
   if (index_.empty()) index_ = "main";
-  source_ = first_label(batch, event::kSource);
+  source_ = batch.cell(event::kSource, 0).string_or("");
 }
 
 void Delivery::on_accepted(std::uint64_t events) {

@@ -38,8 +38,7 @@ Result<> set_view_member(const event::JsonMember& member, ViewSettings& out) {
 
 Result<ViewSettings> read_view_settings(std::string_view body,
                                         std::initializer_list<std::string_view> known) {
-  const auto members = TRY(event::read_json_object(body, event::RepeatedMember::kRefused));
-  TRY(event::check_known(members, {known.begin(), known.size()}));
+  const auto members = TRY(event::read_known_members(body, {known.begin(), known.size()}));
   ViewSettings settings;
   for (const event::JsonMember& member : members) TRY(set_view_member(member, settings));
   return settings;

@@ -75,8 +75,7 @@ Result<metadata::ApiKey> read_key_request(std::string_view body, std::int64_t no
   constexpr auto kKeyMembers =
       std::to_array<std::string_view>({"name", "description", "scope", "root", "indexes", "sources",
                                        "roles", "expires_in", "expires_at"});
-  const auto members = TRY(event::read_json_object(body, event::RepeatedMember::kRefused));
-  TRY(event::check_known(members, kKeyMembers));
+  const auto members = TRY(event::read_known_members(body, kKeyMembers));
   const auto has = [&](std::string_view name) {
     return std::ranges::any_of(members, [&](const event::JsonMember& member) {
       return member.name == name && member.json != "null";
@@ -107,9 +106,8 @@ Result<metadata::ApiKey> read_token_request(std::string_view body, const metadat
 }
 
 Result<std::int64_t> read_rotation_request(std::string_view body, std::int64_t now_ns) {
-  const auto members =
-      TRY(event::read_json_object(body.empty() ? "{}" : body, event::RepeatedMember::kRefused));
-  TRY(event::check_known(members, std::to_array<std::string_view>({"overlap"})));
+  const auto members = TRY(event::read_known_members(body.empty() ? "{}" : body,
+                                                     std::to_array<std::string_view>({"overlap"})));
   if (members.empty()) return now_ns + std::chrono::nanoseconds(kOverlap).count();
   return members.front().json == R"("0")" ? now_ns : key_end(members.front(), now_ns);
 }

@@ -39,6 +39,12 @@ struct Node {
   // Checks that this is a map without other keys, and suggests the nearest one.
   Result<> allow_keys(std::initializer_list<std::string_view> names) const;
   Error error(std::string_view message, std::string remedy = {}) const;
+  // The same result, with its error at this node's line.
+  template <typename T>
+  Result<T> located(Result<T> result) const {
+    if (result) return result;
+    return error(result.error().message, result.error().suggestion);
+  }
 };
 
 // The same error without its line, for a document that the user did not write.

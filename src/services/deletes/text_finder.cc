@@ -25,39 +25,25 @@ constexpr std::string_view kBatchMagic = "LXB";
 constexpr std::string_view kCacheBlockMagic = "xBlk";
 constexpr std::string_view kLookupTableEnd = "LXT\1";
 
-bool contains_text(std::string_view bytes, std::string_view text) {
-  return bytes.find(text) != std::string_view::npos;
-}
-
 bool batch_has_text(const event::EventBatch& batch, std::string_view text) {
   std::string value;
   for (const event::Field& field : batch.fields()) {
-    if (contains_text(field.name, text)) return true;
+    if (field.name.contains(text)) return true;
     for (std::size_t row = 0; row < batch.rows(); ++row) {
       value.clear();
       event::append_text(field.column->view(row), value);
-      if (contains_text(value, text)) return true;
+      if (value.contains(text)) return true;
     }
   }
   return false;
 }
 
-Result<bool> raw_bytes_have_text(segment::ByteSource& bytes, std::string_view text) {
+// Reads the bytes in pieces that overlap by `overlap_bytes`.
+Result<bool> any_piece(segment::ByteSource& bytes, std::uint64_t overlap_bytes, const auto& test) {
   constexpr std::uint64_t kStepBytes = std::uint64_t{8} << 20U;
   for (std::uint64_t at = 0; at < bytes.size(); at += kStepBytes) {
-    const auto piece = TRY(bytes.read(at, std::min(kStepBytes + text.size(), bytes.size() - at)));
-    if (contains_text(piece.view, text)) return true;
-  }
-  return false;
-}
-
-Result<bool> metadata_records_have_text(segment::ByteSource& bytes, std::string_view text) {
-  constexpr std::uint64_t kStepBytes = std::uint64_t{8} << 20U;
-  for (std::uint64_t at = 0; at < bytes.size(); at += kStepBytes) {
-    const auto piece =
-        TRY(bytes.read(at, std::min<std::uint64_t>(kStepBytes + metadata::kRecordBodyBytesMax,
-                                                   bytes.size() - at)));
-    if (embedded_frames_have_text(piece.view, text)) return true;
+    const auto piece = TRY(bytes.read(at, std::min(kStepBytes + overlap_bytes, bytes.size() - at)));
+    if (test(piece.view)) return true;
   }
   return false;
 }
@@ -115,8 +101,10 @@ Result<bool> cache_block_has_text(const io::BlockFileContent& block, std::string
 // `files` is null for objects, which are never logs.
 Result<FileFinding> search_stored_bytes(const std::string& name, const BytesPtr& bytes,
                                         io::FileSystem* files, std::string_view text) {
+  const auto in_bytes = [text](std::string_view piece) { return piece.contains(text); };
+  const auto in_records = [text](auto piece) { return embedded_frames_have_text(piece, text); };
   FileFinding finding{
-      .name = name, .format = "bytes", .has_text = TRY(raw_bytes_have_text(*bytes, text))};
+      .name = name, .format = "bytes", .has_text = TRY(any_piece(*bytes, text.size(), in_bytes))};
   if (bytes->size() < segment::kSegmentMagic.size()) return finding;
   const segment::SharedBytes head = TRY(bytes->read(0, segment::kSegmentMagic.size()));
   Result<bool> decoded = false;
@@ -126,7 +114,8 @@ Result<FileFinding> search_stored_bytes(const std::string& name, const BytesPtr&
   } else if (files != nullptr && head.view.starts_with(io::kLogMagic)) {
     finding.format = "log";
     const bool is_wal = head.view[io::kLogMagic.size() + 1] == static_cast<char>(io::LogKind::kWal);
-    decoded = is_wal ? wal_has_text(*files, name, text) : metadata_records_have_text(*bytes, text);
+    decoded = is_wal ? wal_has_text(*files, name, text)
+                     : any_piece(*bytes, metadata::kRecordBodyBytesMax, in_records);
   } else if (head.view.starts_with(kBatchMagic)) {
     const segment::SharedBytes whole = TRY(bytes->read(0, bytes->size()));
     const bool is_table = whole.view.ends_with(kLookupTableEnd);
@@ -140,7 +129,7 @@ Result<FileFinding> search_stored_bytes(const std::string& name, const BytesPtr&
     finding.cached_key = block.key;
     decoded = cache_block_has_text(block, text);
   } else {
-    decoded = metadata_records_have_text(*bytes, text);
+    decoded = any_piece(*bytes, metadata::kRecordBodyBytesMax, in_records);
   }
   if (decoded) {
     finding.has_text = finding.has_text || *decoded;

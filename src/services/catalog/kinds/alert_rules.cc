@@ -82,11 +82,10 @@ Result<std::span<const Node>> rule_map_members(const Node* node) {
 Result<> read_rule_templates(const Node* node, const Rule& rule, Templates& templates) {
   for (const Node& member : TRY(rule_map_members(node))) {
     const std::string text = TRY(member.scalar());
-    Result<alerts::Template> parsed =
-        alerts::parse_template(text, rule.query.logql == nullptr ? alerts::TemplateData::kRow
-                                                                 : alerts::TemplateData::kSeries);
-    if (!parsed) return member.error(parsed.error().message, parsed.error().suggestion);
-    templates[member.key] = *std::move(parsed);
+    const auto data =
+        rule.query.logql == nullptr ? alerts::TemplateData::kRow : alerts::TemplateData::kSeries;
+    alerts::Template parsed = TRY(member.located(alerts::parse_template(text, data)));
+    templates[member.key] = std::move(parsed);
   }
   return {};
 }
@@ -169,10 +168,8 @@ Result<alerts::RuleQuery> read_logql_query(const RuleKeys& keys,
       return node->error(fmt::format("'{}' does not apply to a LogQL rule", key),
                          "its query has the ranges, as in [5m], and the grouping");
   const Node& expr = *keys.rule.find("expr");
-  Result<alerts::RuleQuery> query =
-      alerts::analyze_logql(TRY(expr.scalar()), place ? place->tenant : std::nullopt);
-  if (!query) return expr.error(query.error().message, query.error().suggestion);
-  return query;
+  return expr.located(
+      alerts::analyze_logql(TRY(expr.scalar()), place ? place->tenant : std::nullopt));
 }
 
 Result<alerts::RuleQuery> read_rule_query(const RuleKeys& keys,
@@ -190,8 +187,7 @@ Result<alerts::RuleQuery> read_rule_query(const RuleKeys& keys,
   // The server checks it when the rule is stored.
   if (!query && definitions == nullptr && spl2::calls_undefined(text, options))
     query = alerts::RuleQuery{};
-  if (!query) return expr.error(query.error().message, query.error().suggestion);
-  return query;
+  return expr.located(std::move(query));
 }
 
 // Prometheus lets rules share a name, typically one for each severity. `names` has the last
@@ -221,7 +217,7 @@ Result<> read_recorded_labels(const Node* node, Templates& labels) {
 
 Result<> read_recording_keys(const RuleKeys& keys, Rule& rule) {
   if (const Result<> checked = alerts::check_recording_query(rule.query); !checked)
-    return keys["expr"]->error(checked.error().message, checked.error().suggestion);
+    return keys["expr"]->located(checked);
   rule.write_to = kDefaultRecordingReceiver;
   if (const Node* const node = keys["write_to"]) {
     const std::vector<std::string> names = TRY(read_rule_names(node));

@@ -10,7 +10,7 @@
 #include "consensus/metadata/immutable.h"
 #include "consensus/metadata/index_drops.h"
 #include "consensus/metadata/safety_records.h"
-#include "platform/base/ascii.h"
+#include "platform/base/text.h"
 #include "platform/base/units.h"
 #include "platform/config/server_config.h"
 #include "platform/config/setting_keys.h"
@@ -24,17 +24,10 @@
 namespace lynxdb::catalog {
 namespace {
 
-template <typename T>
-Result<T> at_line_of(const Node& node, Result<T> result) {
-  if (result) return result;
-  return node.error(result.error().message, result.error().suggestion);
-}
-
 using GroupBy = std::optional<std::vector<std::string>>;
 
 // What `off`, `true` and the like were meant to be; empty for other words.
-std::string_view group_by_keyword(std::string word) {
-  std::ranges::transform(word, word.begin(), base::to_lower);
+std::string_view group_by_keyword(std::string_view word) {
   for (const char* off : {"none", "off", "false", "no", "0", "disable", "disabled", "never"})
     if (word == off) return "none";
   for (const char* on : {"auto", "on", "true", "yes", "1", "enable", "enabled"})
@@ -48,7 +41,7 @@ Result<GroupBy> read_group_by(const Node& node) {
                                    "for example, group_by: [service, host]");
   if (node.type == Node::Type::kScalar && node.text == "auto") return GroupBy();
   if (node.type == Node::Type::kScalar && node.text == "none") return GroupBy(std::in_place);
-  if (const std::string_view meant = group_by_keyword(node.text);
+  if (const std::string_view meant = group_by_keyword(base::lower_case(node.text));
       node.type == Node::Type::kScalar && !meant.empty())
     return node.error("invalid group_by '" + node.text + "'",
                       std::string(meant == "none" ? "use `none` to turn grouping off"
@@ -82,15 +75,15 @@ Result<> read_index(const Node& document, retention::Rules& rules) {
         "an index definition needs a name, and `retention`, `max_size`, `group_by` or a quota");
   if (group_by != nullptr) TRY(read_group_by(*group_by));
   const std::string name = TRY(index->scalar());
-  TRY(at_line_of(*index, retention::check_index_pattern(name)));
+  TRY(index->located(retention::check_index_pattern(name)));
   const bool is_only_minimum = is_immutable && size == nullptr && group_by == nullptr && !has_quota;
   if (retention::matches(name, "_audit") && (name != "_audit" || !is_only_minimum))
     return index->error("the audit log's limits cannot be changed through the API",
                         "make it immutable, or set indexes._audit.retention in the config file");
   if (period != nullptr)
-    rules.by_index[name] = TRY(at_line_of(*period, retention::parse_period(period->text)));
+    rules.by_index[name] = TRY(period->located(retention::parse_period(period->text)));
   if (size != nullptr)
-    rules.bytes_by_index[name] = TRY(at_line_of(*size, base::parse_size_bytes(size->text)));
+    rules.bytes_by_index[name] = TRY(size->located(base::parse_size_bytes(size->text)));
   return {};
 }
 

@@ -95,12 +95,6 @@ Result<pipelines::Spec> read_pipeline_tree(const Node& root) {
   return spec;
 }
 
-template <typename T>
-Result<> compiled_at(const Node& node, const Result<T>& compiled) {
-  if (compiled) return {};
-  return node.error(compiled.error().message, compiled.error().suggestion);
-}
-
 void warn_of_computed_field(const Node& node, const std::string& text, Warnings& warnings) {
   const std::string_view name = event::computed_field_in(text);
   if (name.empty()) return;
@@ -116,14 +110,14 @@ void warn_of_computed_field(const Node& node, const std::string& text, Warnings&
 Result<> check_pipeline(const Node& root, Warnings& warnings) {
   const pipelines::Spec spec = TRY(read_pipeline_tree(root));
   if (const Node* const match = root.find("match")) {
-    TRY(compiled_at(*match, pipelines::Condition::compile(spec.match, 0)));
+    TRY(match->located(pipelines::Condition::compile(spec.match, 0)));
     warn_of_computed_field(*match, spec.match, warnings);
   }
   for (std::size_t i = 0; i < spec.steps.size(); ++i) {
     const Node& node = root.find("steps")->children[i];
     const StepSpec& step = spec.steps[i];
-    TRY(compiled_at(node, pipelines::Condition::compile(step.when, 0)));
-    TRY(compiled_at(node, pipelines::make_step(step, {.only_checks = true})));
+    TRY(node.located(pipelines::Condition::compile(step.when, 0)));
+    TRY(node.located(pipelines::make_step(step, {.only_checks = true})));
     warn_of_computed_field(node, step.when + " " + step.text, warnings);
     if (step.kind == StepSpec::Kind::kDrop && step.when == "*" && spec.match.empty())
       warnings.push_back({"this drops every event", node.line});

@@ -51,11 +51,9 @@ Result<> check_search_document(const Node& document, Warnings& /*warnings*/) {
   const metadata::SavedSearch search = TRY(read_search_members(document, {}));
   if (search.query.find_first_not_of(" \t\r\n") == std::string::npos)
     return document.error("'query' is missing", "add `query: TEXT`");
-  if (const Result<> valid = check_schedule(TRY(read_schedule(document))); !valid) {
-    const Node* const node = document.find("schedule");
-    return (node != nullptr ? *node : document)
-        .error(valid.error().message, valid.error().suggestion);
-  }
+  const Node* const schedule = document.find("schedule");
+  TRY((schedule != nullptr ? *schedule : document)
+          .located(check_schedule(TRY(read_schedule(document)))));
   const Result<> checked = check_search(search, base::real_clock().wall_ns());
   return checked ? checked : document.error(checked.error().message);
 }

@@ -42,8 +42,7 @@ Result<ViewDefinition> stored_view_definition(const metadata::Record& record) {
 
 Result<> check_view(const Node& document, Warnings& warnings) {
   const ViewDefinition definition = TRY(read_view_definition(document));
-  if (const auto parsed = views::parse_view_query(definition.query); !parsed)
-    return document.find("query")->error(parsed.error().message, parsed.error().suggestion);
+  TRY(document.find("query")->located(views::parse_view_query(definition.query)));
   if (!definition.name.starts_with("mv_"))
     warnings.push_back({"start a view's name with mv_, so that it cannot clash with an index"});
   if (const std::string warning = retention::period_warning(definition.retention); !warning.empty())
@@ -346,8 +345,7 @@ Result<ViewDefinition> read_view_definition(const Node& document) {
   if (view.query.size() > kViewQueryBytesMax) return query->error("the query is longer than 8 KB");
   if (const Node* const period = document.find("retention")) {
     view.retention = TRY(period->scalar());
-    if (const auto parsed = view_retention_ns(view.retention); !parsed)
-      return period->error(parsed.error().message, parsed.error().suggestion);
+    TRY(period->located(view_retention_ns(view.retention)));
   }
   if (const Node* const groups = document.find("max_groups")) {
     const char* const end = groups->text.data() + groups->text.size();
