@@ -7,15 +7,19 @@
 #include "cli/terminal/event_lines.h"
 #include "cli/terminal/lead_lines.h"
 #include "platform/base/case_fold.h"
-#include "query/spl2/traits.h"
 
 namespace lynxdb::cli {
 namespace {
 
+template <typename... Nodes>
+bool is_any_of(const spl2::Command& command) {
+  return (std::holds_alternative<Nodes>(command.node) || ...);
+}
+
 bool only_picks_rows(const spl2::Command& command) {
   using namespace spl2;
-  return spl2::is_one_of<SearchCommand, WhereCommand, RegexCommand, HeadCommand, TailCommand,
-                         SortCommand, DedupCommand, ReverseCommand>(command);
+  return is_any_of<SearchCommand, WhereCommand, RegexCommand, HeadCommand, TailCommand, SortCommand,
+                   DedupCommand, ReverseCommand>(command);
 }
 
 bool chooses_fields(const spl2::Command& command) {
@@ -27,9 +31,8 @@ bool chooses_fields(const spl2::Command& command) {
 bool names_its_fields(const spl2::Command& command) {
   using namespace spl2;
   return only_picks_rows(command) ||
-         spl2::is_one_of<EvalCommand, RexCommand, RenameCommand, BinCommand, ContextCommand>(
-             command) ||
-         (spl2::is_one_of<FieldsCommand>(command) && !chooses_fields(command));
+         is_any_of<EvalCommand, RexCommand, RenameCommand, BinCommand, ContextCommand>(command) ||
+         (is_any_of<FieldsCommand>(command) && !chooses_fields(command));
 }
 
 bool ends_with_leads(const std::vector<spl2::Command>& commands) {

@@ -4,7 +4,6 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <string>
 #include <vector>
 
@@ -20,13 +19,6 @@ struct RawRanges {
   std::vector<std::uint64_t> begins;
   bool worthwhile = false;  // Fewer bytes than the strings themselves.
 };
-
-// By their addresses.
-inline bool lies_within(std::string_view part, std::string_view text) {
-  const std::less_equal<> not_after;
-  return not_after(text.data(), part.data()) &&
-         not_after(part.data() + part.size(), text.data() + text.size());
-}
 
 // Compares addresses, not text: only strings that were cut out of `_raw` are found.
 RawRanges find_raw_ranges(const Column& column, const Column& raw);

@@ -47,6 +47,12 @@ constexpr FormerKey kFormerKeys[] = {
     {"storage.tiering_parallelism"},       {"views.max_backfill_memory_bytes"},
 };
 
+bool is_choice(std::string_view choices, std::string_view value) {
+  while (!choices.empty())
+    if (base::take_until(choices, '|') == value) return true;
+  return false;
+}
+
 bool is_within(const SettingKey& key, std::uint64_t value) {
   return key.min <= value && value <= key.max;
 }
@@ -172,12 +178,6 @@ std::vector<std::string_view> flag_names() {
   for (const FlagName& known : kFlagNames) names.push_back(known.flag);
   for (const SettingKey& key : setting_keys()) names.push_back(key.name);
   return names;
-}
-
-bool is_choice(std::string_view choices, std::string_view value) {
-  while (!choices.empty())
-    if (base::take_until(choices, '|') == value) return true;
-  return false;
 }
 
 std::optional<std::string> key_of_flag(std::string_view flag) {

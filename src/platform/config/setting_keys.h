@@ -83,8 +83,6 @@ std::string value_of_flag(std::string_view flag, std::string_view value);
 // The short names, and the keys: what a flag may have been meant to be.
 std::vector<std::string_view> flag_names();
 
-// Whether `choices`, such as "a|b", lists the value.
-bool is_choice(std::string_view choices, std::string_view value);
 // true/1/yes/on, false/0/no/off; any case.
 std::optional<bool> parse_bool(std::string_view text);
 // "UTC", "Z", "+02:00", "-0530": seconds east of UTC.

@@ -60,11 +60,6 @@ struct UsualTraits {
   static constexpr Traits kStoresRows{kManyRows, kSame, kKept, kEvents, kWrites};
 };
 
-template <typename... Nodes>
-bool is_one_of(const Command& command) {
-  return (std::holds_alternative<Nodes>(command.node) || ...);
-}
-
 Traits traits_of(const Command& command);
 // Of a command word in its usual form. Requires is_command(word).
 Traits traits_of_word(std::string_view word);

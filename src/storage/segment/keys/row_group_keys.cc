@@ -2,12 +2,12 @@
 
 #include <algorithm>
 #include <bit>
+#include <functional>
 #include <set>
 #include <string>
 
 #include "data/event/attached_fields.h"
 #include "data/event/line_fields.h"
-#include "data/event/raw_ranges.h"
 #include "data/event/stream_marks.h"
 #include "platform/base/ascii.h"
 #include "platform/base/byte_block.h"
@@ -123,6 +123,12 @@ bool looks_like_id(std::string_view field, ValueView value, std::int64_t time_ns
          text.find(number.is_null() ? ' ' : '.') == std::string_view::npos;
 }
 
+bool lies_within(std::string_view part, std::string_view text) {
+  const std::less_equal<> not_after;
+  return not_after(text.data(), part.data()) &&
+         not_after(part.data() + part.size(), text.data() + text.size());
+}
+
 void append_keys(KeyKind kind, const std::vector<std::uint32_t>& codes, std::vector<Key>& keys) {
   keys.resize(keys.size() + codes.size());
   std::ranges::transform(codes, keys.end() - std::ssize(codes),
@@ -201,7 +207,7 @@ void KeyExtractor::for_each_text(const auto& take) {
     }
     const std::span<const std::string_view> texts = column->string_values();
     column->null_bitmap().for_each_present(texts.size(), [&](std::size_t row) {
-      if (column != raw_ && has_lines && event::lies_within(texts[row], raw_->string_values()[row]))
+      if (column != raw_ && has_lines && lies_within(texts[row], raw_->string_values()[row]))
         return;
       prefetch_text(texts, row);
       take(texts[row]);
