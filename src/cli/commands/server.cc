@@ -150,9 +150,7 @@ class Running {
   void reload() {
     const Result<> reloaded = try_reload();
     if (reloaded) return;
-    const Error& error = reloaded.error();
-    log_.write(LogLevel::kError, "nothing was reloaded: " + error.message +
-                                     (error.suggestion.empty() ? "" : "; " + error.suggestion));
+    log_.write(LogLevel::kError, "nothing was reloaded: " + reloaded.error().one_line());
   }
 
   Result<> try_reload() {

@@ -35,10 +35,6 @@ constexpr std::size_t kObjectsAhead = 16;
 constexpr std::uint64_t kSmallObjectBytes = 1U << 20U;
 constexpr std::size_t kUnreadableObjectsMax = 10'000;
 
-std::string with_remedy(const Error& error) {
-  return error.message + (error.suggestion.empty() ? "" : "; " + error.suggestion);
-}
-
 bool wants_object(const std::string& key, const std::vector<std::string>& excluded) {
   return ("/" + key).find("/CloudTrail-Digest/") == std::string::npos &&
          std::ranges::none_of(excluded, [&](const std::string& pattern) {
@@ -135,7 +131,7 @@ struct BucketFollower {
       const Result<ObjectLedger::Scan> scan = ledger.scan(bucket);
       if (!scan) {
         if (is_first || scan.error().code == ErrorCode::kIo) return scan.error();
-        run.pause(run.fail({.reason = with_remedy(scan.error())}));
+        run.pause(run.fail({.reason = scan.error().one_line()}));
         continue;
       }
       run.recover();
@@ -184,14 +180,14 @@ struct BucketFollower {
     TRY(Result<>(sending));
     TRY(cancellation.check());
     if (const Result<> read = reads.status(); !read) return postpone(progress, read.error());
-    if (!sent) run.warn_of_unread("skipping the rest of " + url + ": " + with_remedy(sent.error()));
+    if (!sent) run.warn_of_unread("skipping the rest of " + url + ": " + sent.error().one_line());
     progress.set_is_done(true);
     return ledger.record(progress);
   }
 
   Result<> postpone(const ObjectLedger::Progress& progress, const Error& why) {
     const std::size_t before = ledger.unfinished();
-    run.warn(with_remedy(why) + "; retrying while it is listed");
+    run.warn(why.one_line() + "; retrying while it is listed");
     TRY(ledger.postpone(progress));
     if (ledger.unfinished() <= std::max(before, kUnreadableObjectsMax)) return {};
     return Error{ErrorCode::kOutOfBudget, "more than 10,000 objects cannot be read",

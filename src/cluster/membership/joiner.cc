@@ -110,8 +110,7 @@ void Joiner::form() {
   if (done) return;
   const Error& error = done.error();
   if (is_not_leader(error)) return host_.note(why_not_admitted(answers), ErrorCause::kNone);
-  host_.note(error.message + (error.suggestion.empty() ? "" : "; " + error.suggestion),
-             error.cause);
+  host_.note(error.one_line(), error.cause);
 }
 
 Result<> Joiner::found_group(const FormingDecision& decision) {

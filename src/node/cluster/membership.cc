@@ -87,9 +87,8 @@ server::StartStage Membership::forming_stage(const Error& obstacle) const {
   if (!silence && !admission.is_published && admission.store_error) {
     const Error& error = *admission.store_error;
     return {.waits_for = "object_store",
-            .reason = fmt::format("this node cannot publish its certificate in {}: {}{}{}",
-                                  objects_check_.name(), error.message,
-                                  error.suggestion.empty() ? "" : "; ", error.suggestion)};
+            .reason = fmt::format("this node cannot publish its certificate in {}: {}",
+                                  objects_check_.name(), error.one_line())};
   }
   std::string why = obstacle.message;
   if (!admission.obstacle.empty()) why += "; " + admission.obstacle;

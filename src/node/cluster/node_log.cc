@@ -7,8 +7,7 @@ namespace lynxdb::node {
 
 void NodeLog::end(const Error& error) const {
   base::reached<"node: exits after a failure">();
-  log_(Severity::kError, "this node is exiting: " + error.message +
-                             (error.suggestion.empty() ? "" : "; " + error.suggestion));
+  log_(Severity::kError, "this node is exiting: " + error.one_line());
   base::exit_process(1);
 }
 

@@ -43,6 +43,10 @@ Error Error::at_line(std::size_t number) && {
   return placed;
 }
 
+std::string Error::one_line() const {
+  return suggestion.empty() ? message : message + "; " + suggestion;
+}
+
 std::string_view Error::reason() const {
   return std::string_view(message).substr(std::min<std::size_t>(place_bytes_, message.size()));
 }

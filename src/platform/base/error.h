@@ -82,6 +82,8 @@ struct Error {
   // The message as it was before the latest in() or at_line(), for a caller that names the place
   // itself. Meaningless once `message` has been edited.
   std::string_view reason() const;
+  // "MESSAGE; SUGGESTION", or only the message.
+  std::string one_line() const;
 
  private:
   std::uint32_t place_bytes_ = 0;

@@ -70,9 +70,7 @@ void People::configure(const config::SignInConfig& config) {
     work_ = std::make_unique<base::ThreadPool>(kSignInThreads, kSignInsWaitingMax);
   work_->try_submit([this, setup] {
     if (const auto tried = setup->provider->begin(); !tried)
-      log_(base::Severity::kWarning,
-           "nobody can sign in for now: " + tried.error().message +
-               (tried.error().suggestion.empty() ? "" : "; " + tried.error().suggestion));
+      log_(base::Severity::kWarning, "nobody can sign in for now: " + tried.error().one_line());
   });
 }
 

@@ -150,8 +150,7 @@ void Evaluator::fail(RuleSlot& slot, const Error& error) {
   ++counters_.failures;
   if (!slot.state || std::exchange(slot.failed_tick_ns, tick_ns) == tick_ns) return;
   const std::int64_t broken_ns = slot.state->broken_ns;
-  apply_failure(table_.step(slot, now_ns),
-                error.message + (error.suggestion.empty() ? "" : "; " + error.suggestion));
+  apply_failure(table_.step(slot, now_ns), error.one_line());
   if (slot.state->broken_ns != broken_ns) slot.must_commit = slot.has_new_firing_set = true;
 }
 

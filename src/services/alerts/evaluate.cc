@@ -230,7 +230,7 @@ void apply_failure(const Step& step, const std::string& error) {
 }
 
 void apply_omission(const Step& step, const Error& error) {
-  note_failure(step, error.message + (error.suggestion.empty() ? "" : "; " + error.suggestion), 1);
+  note_failure(step, error.one_line(), 1);
 }
 
 void retire(const Step& step) {

@@ -33,10 +33,7 @@ storage::MatchRows RowSelector::match() {
 
 std::string problem_text(const Result<>& outcome) {
   constexpr std::size_t kProblemBytesMax = 1000;
-  if (outcome) return "";
-  const Error& error = outcome.error();
-  return (error.message + (error.suggestion.empty() ? "" : "; " + error.suggestion))
-      .substr(0, kProblemBytesMax);
+  return outcome ? "" : outcome.error().one_line().substr(0, kProblemBytesMax);
 }
 
 std::vector<metadata::Offset> flushed_offsets(const metadata::State& state) {

@@ -227,7 +227,7 @@ void Maintainer::note_failure(metadata::View view, const Error& error, Pace& pac
   if (!view.error.empty() || (error.code != ErrorCode::kInvalidArgument &&
                               *pace.failed - *pace.failing_since < kLastingFailure))
     return;
-  view.error = error.message + (error.suggestion.empty() ? "" : "; " + error.suggestion);
+  view.error = error.one_line();
   view.error.resize(std::min(view.error.size(), kViewErrorBytesMax));
   const auto after = metadata::change_records(parts_.metadata, {put_view(view)});
   if (!after) return;

@@ -195,10 +195,7 @@ QueryJobPtr QueryService::admit(Submission submission) {
 void QueryService::count_failure(const Error& error) {
   const ErrorCode code = error.code;
   const bool is_stores = code == ErrorCode::kCorruption || code == ErrorCode::kIo;
-  if (is_stores)
-    parts_.log(
-        base::Severity::kError,
-        "query: " + error.message + (error.suggestion.empty() ? "" : "; " + error.suggestion));
+  if (is_stores) parts_.log(base::Severity::kError, "query: " + error.one_line());
   if (code == ErrorCode::kTimeout) {
     ++counters_.timed_out;
   } else if (code == ErrorCode::kCancelled) {

@@ -176,7 +176,7 @@ bool Scheduler::settle(const SearchRun& run, Attempt& attempt, Progress& progres
   if (!*news.result) {
     const Error error = news.result->error();
     if (!is_worth_retrying(error) || now - attempt.began > kRunRetryTime) {
-      progress.fail(error.message + (error.suggestion.empty() ? "" : "; " + error.suggestion));
+      progress.fail(error.one_line());
       return true;
     }
     news.withdraw();

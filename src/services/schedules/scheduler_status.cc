@@ -23,10 +23,8 @@ Result<RunRights> Scheduler::check(const ScheduledSearch& search) const {
 // Saving the search again ends the problems of its earlier runs.
 std::string Scheduler::problem_of(const ScheduledSearch& search) const {
   constexpr std::int64_t kSlowRunNs = event::kNsPerDay / 24;
-  if (const Result<RunRights> rights = check(search); !rights) {
-    const Error& why = rights.error();
-    return "is stopped: " + why.message + (why.suggestion.empty() ? "" : "; " + why.suggestion);
-  }
+  if (const Result<RunRights> rights = check(search); !rights)
+    return "is stopped: " + rights.error().one_line();
   const Progress progress(parts_.run.metadata.state()->records, search.id, search.audience);
   const wire::Progress& value = progress.value;
   const std::int64_t now_ns = parts_.clock.wall_ns();
