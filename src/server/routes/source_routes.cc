@@ -29,27 +29,16 @@ std::string source_json(const event::EventBatch& batch, std::size_t row, double 
   return out.finish();
 }
 
-struct SourceQuestion {
-  std::string from_clause;
-  ListPage page;
-};
-
-Result<SourceQuestion> read_source_question(const Request& request) {
-  return SourceQuestion{TRY(from_clause(request, "pattern")), TRY(read_list_page(request))};
-}
-
 Result<Response> list_sources(const StoreStatus& store, queries::QueryContext& context,
-                              const SourceQuestion& question) {
+                              const std::string& from, const ListPage& page) {
   const auto running = TRY(context.start_text(
-      question.from_clause + " | stats count, min(_time) AS first, max(_time) AS last by _source",
-      {}));
+      from + " | stats count, min(_time) AS first, max(_time) AS last by _source", {}));
   // Segments do not know what each source takes: its share is by events.
   const double bytes_per_event = store.events == 0 ? 0
                                                    : static_cast<double>(store.storage_bytes) /
                                                          static_cast<double>(store.events);
   // Every loaded file may be a source.
   constexpr std::uint64_t kSourcesByDefault = 10'000;
-  const ListPage& page = question.page;
   const bool has_limit = page.limit != ListPage().limit;
   std::vector<std::string> items;
   std::uint64_t total = 0;
@@ -73,12 +62,12 @@ Result<Response> list_sources(const StoreStatus& store, queries::QueryContext& c
 }
 
 void sources(Api& api, const ExchangePtr& exchange) {
-  auto question = read_source_question(exchange->request());
-  if (!question.has_value()) return exchange->respond(error_response(question.error()));
-  api.query.answer(exchange,
-                   [&api, exchange, question = *question](queries::QueryContext& context) {
-                     return list_sources(store_status(api, exchange->request()), context, question);
-                   });
+  const auto from = from_clause(exchange->request(), "pattern");
+  const auto page = read_list_page(exchange->request());
+  if (!from || !page) return exchange->respond(error_response(from ? page.error() : from.error()));
+  api.query.answer(exchange, [&api, exchange, from, page](queries::QueryContext& context) {
+    return list_sources(store_status(api, exchange->request()), context, *from, *page);
+  });
 }
 
 std::string index_json(const IndexStatus& index, const std::string& retention, bool with_figures) {

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <ranges>
 #include <utility>
 #include <variant>
 
@@ -77,9 +78,7 @@ struct LiteralReader {
     const std::string letters = fmt::to_string(fmt::join(pieces, ""));
     if (letters.size() < (pieces.size() > 1 ? kPatternBytesMin : 1)) return;
     if (field == event::kRaw) field.clear();
-    std::vector<std::string> regexes;
-    regexes.reserve(pieces.size());
-    for (const std::string& piece : pieces) regexes.push_back(literal_regex(piece));
+    const auto regexes = std::views::transform(pieces, literal_regex);
     const std::string regex = fmt::to_string(fmt::join(regexes, kRestOfValue));
     const bool is_rare = !is_common_text(letters);
     spl2::SearchExpr search{.kind = spl2::SearchKind::kText};

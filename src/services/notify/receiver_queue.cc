@@ -173,12 +173,13 @@ bool ReceiverQueue::is_dropping() const {
   return is_working_ && is_dropped_;
 }
 
+ReceiverQueue::TargetPtr ReceiverQueue::current_target() const {
+  const base::MutexLock lock(mutex_);
+  return target_;
+}
+
 Outcome ReceiverQueue::test(Message message) {
-  TargetPtr target;
-  {
-    const base::MutexLock lock(mutex_);
-    target = target_;
-  }
+  const TargetPtr target = current_target();
   Sender sender(options_, [this] { return is_stopping_.load(); }, 2 * options_.timeout);
   const std::string body = bodies_of(message, *target, sender).front();
   const Verdict verdict = target->receiver.type == ReceiverType::kEmail
@@ -196,11 +197,7 @@ Outcome ReceiverQueue::test(Message message) {
 }
 
 Verdict ReceiverQueue::write(const std::string& body, const std::string& tenant) {
-  TargetPtr target;
-  {
-    const base::MutexLock lock(mutex_);
-    target = target_;
-  }
+  const TargetPtr target = current_target();
   if (target->receiver.type != config::ReceiverType::kPrometheus)
     return {Verdict::Action::kRetry, "its type is not prometheus"};
   Sender sender(options_, [this] { return is_stopping_.load(); });

@@ -88,6 +88,7 @@ class ReceiverQueue {
     std::vector<std::string> recipients{};  // Of this attempt at a mail.
   };
 
+  TargetPtr current_target() const EXCLUDES(mutex_);
   void run() EXCLUDES(mutex_);
   std::optional<Work> wait_for_work() EXCLUDES(mutex_);
   // These two lower `wake` to the time at which there may be work.

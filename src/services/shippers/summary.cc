@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <map>
+#include <ranges>
 #include <utility>
 
 #include "data/event/json_writer.h"
@@ -107,9 +108,7 @@ std::vector<Summary> merge(const std::vector<NodeReport>& reports) {
       total->second.nodes.push_back(report.node);
     }
   }
-  std::vector<Summary> merged;
-  merged.reserve(totals.size());
-  for (auto& [identity, total] : totals) merged.push_back(std::move(total));
+  std::vector merged(std::from_range, totals | std::views::values | std::views::as_rvalue);
   const auto last_refused_ns = [](const Summary& summary) {
     return summary.refusals.empty() ? 0 : summary.refusals.front().last_seen_ns;
   };
