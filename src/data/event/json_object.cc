@@ -34,6 +34,15 @@ Result<std::vector<JsonMember>> read_json_object(std::string_view text, Repeated
   return members;
 }
 
+Error JsonMember::must_be(std::string_view what) const {
+  return {ErrorCode::kInvalidArgument, name + " must be " + std::string(what)};
+}
+
+Result<std::string> JsonMember::string(std::string_view what) const {
+  if (value.type() != Type::kString) return must_be(what);
+  return value.as_string();
+}
+
 Result<std::vector<JsonMember>> read_known_members(std::string_view json,
                                                    std::span<const std::string_view> known) {
   std::vector<JsonMember> members = TRY(read_json_object(json, RepeatedMember::kRefused));

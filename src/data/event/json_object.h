@@ -20,6 +20,9 @@ struct JsonMember {
   std::string name;
   Value value;       // Of scalars; null for objects and arrays.
   std::string json;  // The value as written.
+
+  Error must_be(std::string_view what) const;  // kInvalidArgument: "NAME must be WHAT".
+  Result<std::string> string(std::string_view what = "a string") const;  // Or must_be(what).
 };
 
 enum class RepeatedMember : std::uint8_t {

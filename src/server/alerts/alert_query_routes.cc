@@ -83,7 +83,7 @@ Result<alerts::Labels> read_test_request(std::string_view body) {
   alerts::Labels texts = {{"from", "-7d"}, {"to", "now"}};
   for (const event::JsonMember& member : members) {
     if (member.value.type() != event::Type::kString || member.value.as_string().empty())
-      return Error{ErrorCode::kInvalidArgument, member.name + " must be a non-empty string"};
+      return member.must_be("a non-empty string");
     texts[member.name] = member.value.as_string();
   }
   if (!texts.contains("rules"))

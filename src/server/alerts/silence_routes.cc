@@ -29,8 +29,7 @@ constexpr std::size_t kSilenceBytesMax = 4096;
 constexpr auth::Permission kSilencing = auth::Permission::kAlerts;
 
 Result<std::string> silence_text(const event::JsonMember& member) {
-  if (member.value.is_null())
-    return Error{ErrorCode::kInvalidArgument, member.name + " must be a string"};
+  if (member.value.is_null()) return member.must_be("a string");
   return event::text(member.value);
 }
 

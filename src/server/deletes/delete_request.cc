@@ -34,13 +34,11 @@ constexpr std::chrono::seconds kDeleteEstimateTime{30};
 Result<> set_delete_member(const event::JsonMember& member, DeleteRequest& out) {
   if (member.json == "null") return {};
   if (member.name == "dry_run" || member.name == "now") {
-    if (member.json != "true" && member.json != "false")
-      return Error{ErrorCode::kInvalidArgument, member.name + " must be true or false"};
+    if (member.json != "true" && member.json != "false") return member.must_be("true or false");
     (member.name == "now" ? out.is_immediate : out.is_dry_run) = member.json == "true";
     return {};
   }
-  if (member.value.type() != event::Type::kString)
-    return Error{ErrorCode::kInvalidArgument, member.name + " must be a string"};
+  TRY(member.string());
   if (member.name == "dialect") out.dialect = TRY(read_dialect(member.value.as_string()));
   // An unset variable in a script must not widen the range to all time.
   if (member.value.as_string().empty() && (member.name == "from" || member.name == "to"))

@@ -50,9 +50,7 @@ Result<PipelineTest> read_pipeline_test(std::string_view body) {
       return Error{ErrorCode::kInvalidArgument,
                    fmt::format("limit must be from 1 to {}", kTestedEventsMax)};
     }
-    if (member.value.type() != event::Type::kString)
-      return Error{ErrorCode::kInvalidArgument, member.name + " must be a string"};
-    const std::string& text = member.value.as_string();
+    const std::string text = TRY(member.string());
     if (member.name == "definitions") test.definitions = text;
     if (member.name == "events") test.events = text;
     if (member.name == "index") test.origin.index = text;

@@ -26,10 +26,8 @@ Result<BatchRequest::Query> read_batch_query(std::string_view json, std::size_t 
       query.filters = TRY(read_filters(member.json));
     else if (member.name != "id")
       TRY(set_query_member(std::move(member), query.request));
-    else if (member.value.type() == event::Type::kString)
-      query.id = member.value.as_string();
     else
-      return Error{ErrorCode::kInvalidArgument, "id must be text"};
+      query.id = TRY(member.string("text"));
   }
   if (query.request.text.empty()) return Error{ErrorCode::kInvalidArgument, "q is missing"};
   return query;

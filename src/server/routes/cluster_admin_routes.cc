@@ -50,10 +50,8 @@ Result<> read_recovery(const Request& request, ClusterWish& wish) {
   for (const event::JsonMember& member : members) {
     if (member.name == "accept_loss") {
       accepts = member.value.type() == event::Type::kBool && member.value.as_bool();
-    } else if (member.value.type() != event::Type::kString) {
-      return Error{ErrorCode::kInvalidArgument, "node must be a string"};
     } else {
-      wish.node = member.value.as_string();
+      wish.node = TRY(member.string());
     }
   }
   if (!accepts) return wanted;

@@ -99,10 +99,8 @@ Result<signin::Arrival> read_arrival(std::string_view body) {
   std::string attempt;
   Parameters answer;
   for (const event::JsonMember& member : members) {
-    if (member.value.type() != event::Type::kString)
-      return Error{ErrorCode::kInvalidArgument, member.name + " must be a string"};
-    if (member.name == "attempt") attempt = member.value.as_string();
-    if (member.name == "answer") answer = parse_query_string(member.value.as_string());
+    if (member.name == "attempt") attempt = TRY(member.string());
+    if (member.name == "answer") answer = parse_query_string(TRY(member.string()));
   }
   const auto said = [&answer](std::string_view name) { return std::string(answer.get(name)); };
   return signin::Arrival{.attempt = std::move(attempt),

@@ -9,22 +9,19 @@ namespace lynxdb::server {
 namespace {
 
 Result<> set_view_member(const event::JsonMember& member, ViewSettings& out) {
-  const auto must_be = [&](const char* what) {
-    return Error{ErrorCode::kInvalidArgument, member.name + " must be " + what};
-  };
   if (member.json == "null") {
     if (member.name == "retention") out.retention = "";
   } else if (member.name == "partition_by") {
     out.has_partition_by = true;
   } else if (member.name == "paused" || member.name == "shared") {
-    if (member.json != "true" && member.json != "false") return must_be("true or false");
+    if (member.json != "true" && member.json != "false") return member.must_be("true or false");
     (member.name == "paused" ? out.is_paused : out.is_shared) = member.json == "true";
   } else if (member.name == "max_groups") {
     if (member.value.type() != event::Type::kInt || member.value.as_int() < 1)
-      return must_be("a positive whole number");
+      return member.must_be("a positive whole number");
     out.groups_max = static_cast<std::uint64_t>(member.value.as_int());
   } else if (member.value.type() != event::Type::kString) {
-    return must_be("a string");
+    return member.must_be("a string");
   } else if (member.name == "name") {
     out.name = member.value.as_string();
   } else if (member.name == "retention") {

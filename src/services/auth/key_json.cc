@@ -15,45 +15,36 @@
 namespace lynxdb::auth {
 namespace {
 
-Error must_be(const event::JsonMember& member, std::string_view what) {
-  return {ErrorCode::kInvalidArgument, member.name + " must be " + std::string(what)};
-}
-
-Result<std::string> key_text(const event::JsonMember& member) {
-  if (member.value.type() != event::Type::kString) return must_be(member, "text");
-  return std::string(member.value.as_string());
-}
-
 Result<std::vector<std::string>> key_patterns(const event::JsonMember& member) {
   const base::Json list(member.json);
   if (!list.is_array() || !std::ranges::all_of(list.items(), &base::Json::is_string))
-    return must_be(member, "a list of names");
+    return member.must_be("a list of names");
   return list.texts();
 }
 
 Result<std::int64_t> key_end(const event::JsonMember& member, std::int64_t now_ns) {
   const bool is_duration = member.name != "expires_at";
   const auto end =
-      event::try_time_expression((is_duration ? "+" : "") + TRY(key_text(member)), now_ns);
-  if (!end && member.name == "overlap") return must_be(member, "0, or a duration such as 24h");
+      event::try_time_expression((is_duration ? "+" : "") + TRY(member.string("text")), now_ns);
+  if (!end && member.name == "overlap") return member.must_be("0, or a duration such as 24h");
   if (!end)
-    return must_be(member, is_duration ? "a duration such as 90d" : "a time such as 2030-01-31");
+    return member.must_be(is_duration ? "a duration such as 90d" : "a time such as 2030-01-31");
   return std::max<std::int64_t>(*end, 1);  // 0 would be never.
 }
 
 Result<> read_key_member(const event::JsonMember& member, std::int64_t now_ns,
                          metadata::ApiKey& key) {
-  if (member.name == "name") key.name = TRY(key_text(member));
-  if (member.name == "description") key.description = TRY(key_text(member));
+  if (member.name == "name") key.name = TRY(member.string("text"));
+  if (member.name == "description") key.description = TRY(member.string("text"));
   if (member.name == "indexes") key.indexes = TRY(key_patterns(member));
   if (member.name == "sources") key.sources = TRY(key_patterns(member));
   if (member.name == "roles") key.roles = TRY(key_patterns(member));
   if (member.name == "scope") {
-    const std::string name = TRY(key_text(member));
+    const std::string name = TRY(member.string("text"));
     key.scope = TRY(scope_named(name));
   }
   if (member.name == "root") {
-    if (member.value.type() != event::Type::kBool) return must_be(member, "true or false");
+    if (member.value.type() != event::Type::kBool) return member.must_be("true or false");
     key.is_root = member.value.as_bool();
   }
   if (member.name.starts_with("expires_")) {
