@@ -1,7 +1,6 @@
 #include "node/cluster/salvage_copies.h"
 
 #include <algorithm>
-#include <array>
 #include <limits>
 #include <string>
 #include <unordered_map>
@@ -160,9 +159,10 @@ class CopyFinder {
 
 Result<> read_compared_fields(scan::SegmentOpener& segments, const metadata::SegmentEntry& entry,
                               const TakeEvents& take) {
-  const std::vector<std::string> fields(
-      std::from_range, std::array{event::kTime, event::kHost, event::kSource, event::kRaw,
-                                  segment::kLogPartition, segment::kLogOffset});
+  std::vector<std::string> fields;
+  for (const std::string_view field : {event::kTime, event::kHost, event::kSource, event::kRaw,
+                                       segment::kLogPartition, segment::kLogOffset})
+    fields.emplace_back(field);
   const auto reader = TRY(segments.open(entry));
   for (std::size_t group = 0; group < reader->footer().row_groups.size(); ++group) {
     event::EventBatch events = TRY(reader->read(group, fields));
