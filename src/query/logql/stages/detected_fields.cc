@@ -39,7 +39,7 @@ bool detect_json_fields(LineState& state, KeysOfLabels& keys_of) {
     state.set_field(name, stages::field_value(raw, state.arena));
     if (state.is_reserved(name))
       name = state.arena.copy(std::string(name).append(stages::kClashSuffix));
-    keys_of[name] = keys;
+    keys_of.try_emplace(name, keys);
   };
   const stages::WantedFields all;
   return stages::JsonFlattener(state, all, add).run().empty();

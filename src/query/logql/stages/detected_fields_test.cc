@@ -44,6 +44,12 @@ TEST(DetectedFields, ComeFromMetadataAndFromTheParserThatFitsTheLine) {
                              "app_extracted string 1 [json] [app] [z]", "pod string 1 [] [] [y]"));
 }
 
+TEST(DetectedFields, HaveThePathOfTheKeyThatGaveTheValue) {
+  DetectedFields detected({.values_max = 10});
+  detected.add(R"({"a":{"b":1},"a_b":2})", {});
+  EXPECT_THAT(summaries_of(detected), ::testing::ElementsAre("a_b int 1 [json] [a,b] [1]"));
+}
+
 TEST(DetectedFields, StayWithinTheirLimits) {
   DetectedFields first({.fields_max = 1, .values_max = 2});
   DetectedFields named({.fields_max = 1, .values_max = 1, .only_label = "b"});

@@ -34,11 +34,13 @@ bool parse_json_line(const WantedFields& wanted, bool reports_errors, bool accep
     if (const std::string_view kept = wanted.keep(name, state); !kept.empty())
       state.set_field(kept, field_value(raw, state.arena));
   };
-  std::string_view problem = JsonFlattener(state, wanted, add).run();
-  if (!state.entry.envelope.empty()) {
-    const std::string_view line = std::exchange(state.entry.line, state.entry.envelope);
-    problem = JsonFlattener(state, wanted, add).run();
-    state.entry.line = line;
+  // An envelope is read first, so that its members win over those of its line.
+  const bool has_envelope = !state.entry.envelope.empty();
+  if (has_envelope) std::swap(state.entry.line, state.entry.envelope);
+  const std::string_view problem = JsonFlattener(state, wanted, add).run();
+  if (has_envelope) {
+    std::swap(state.entry.line, state.entry.envelope);
+    JsonFlattener(state, wanted, add).run();
   }
   if (reports_errors && !problem.empty() && !(accepts_cut_json && has_wanted_fields(wanted, state)))
     state.set_error(kJsonError, problem);

@@ -58,8 +58,7 @@ void LineState::assign(Label* found, std::string_view name, std::string_view val
   found->is_derived = false;
 }
 
-void LineState::add_field(std::string_view name, std::string_view value,
-                          std::size_t first_replaceable) {
+void LineState::add_field(std::string_view name, std::string_view value, bool replaces_parsed) {
   Label* found = find_to_change(name);
   if (is_reserved(name, found)) {
     const std::size_t size = name.size() + kClashSuffix.size();
@@ -69,7 +68,7 @@ void LineState::add_field(std::string_view name, std::string_view value,
     found = find_to_change(name);
   }
   if (found == nullptr || found->is_derived ||
-      (found->kind == LabelClass::kParsed && found >= entry.labels.data() + first_replaceable))
+      (replaces_parsed && found->kind == LabelClass::kParsed))
     assign(found, name, value);
 }
 

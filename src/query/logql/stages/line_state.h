@@ -64,15 +64,13 @@ class LineState {
   // if a stage has removed them, and those of the error labels.
   bool is_reserved(std::string_view name) { return is_reserved(name, find(name)); }
 
-  void begin_stage() { earlier_labels_ = entry.labels.size(); }
-
-  // Adds a field of the line. It is discarded if it meets metadata or a label of an earlier stage.
+  // Adds a field of the line. It is discarded if it meets metadata or another parsed label.
   void set_field(std::string_view name, std::string_view value) {
-    add_field(name, value, earlier_labels_);
+    add_field(name, value, /*replaces_parsed=*/false);
   }
   // The same for a field that `json` or `logfmt` lists, which replaces any parsed label.
   void set_listed_field(std::string_view name, std::string_view value) {
-    add_field(name, value, 0);
+    add_field(name, value, /*replaces_parsed=*/true);
   }
   // Replaces a label of any class with a parsed one.
   void set(std::string_view name, std::string_view value) {
@@ -123,7 +121,7 @@ class LineState {
   Label* find_in_index(std::string_view name);
   std::uint32_t& slot_of(std::string_view name);
   bool is_reserved(std::string_view name, const Label* found) const;
-  void add_field(std::string_view name, std::string_view value, std::size_t first_replaceable);
+  void add_field(std::string_view name, std::string_view value, bool replaces_parsed);
   void assign(Label* found, std::string_view name, std::string_view value);
   void note_lost(const Label& label) {
     if (label.kind == LabelClass::kStream && !label.is_derived)
@@ -132,7 +130,6 @@ class LineState {
 
   Buffers& buffers_;
   const std::size_t arena_bytes_before_ = arena.memory_bytes();
-  std::size_t earlier_labels_ = 0;
   std::size_t indexed_ = 0;  // The first labels that are in the hash table.
 };
 

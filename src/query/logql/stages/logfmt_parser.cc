@@ -1,4 +1,5 @@
-// `logfmt`, with or without a list of names. Of duplicate keys the last counts.
+// `logfmt`, with or without a list of names. Of duplicate keys the first counts, but the last if
+// they are listed.
 #include <algorithm>
 #include <memory>
 #include <optional>

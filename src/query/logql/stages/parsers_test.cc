@@ -20,7 +20,7 @@ TEST(JsonParser, FlattensObjectsAndKeepsTheTextOfValues) {
   EXPECT_EQ(labels_after("| json", R"( { "n" : 2.50 , "o":{"p":{"q":false},"7":1e9},"e":""} x)"),
             "e= n=2.50 o_7=1e9 o_p_q=false");
   EXPECT_EQ(labels_after("| json", R"({"list":[{"a":"]"}],"nil":null,"none":{},"z":1,})"), "z=1");
-  EXPECT_EQ(labels_after("| json", R"({"a":1,"a":2,"b":{"c":3},"b_c":4})"), "a=2 b_c=4");
+  EXPECT_EQ(labels_after("| json", R"({"a":1,"a":2,"b":{"c":3},"b_c":4})"), "a=1 b_c=3");
 }
 
 TEST(JsonParser, AcceptsALineThatIsCutAfterTheFieldsOfAnAggregation) {
@@ -41,6 +41,15 @@ TEST(JsonParser, AcceptsALineThatIsCutAfterTheFieldsOfAnAggregation) {
 TEST(JsonParser, TurnsKeysIntoLabelNames) {
   EXPECT_EQ(labels_after("| json", R"({"a-b":1,"3d":2," pad ":3,"größe":4,"":5,"\u0078":6})"),
             "_3d=2 a_b=1 gr__e=4 pad=3 x=6");
+}
+
+TEST(JsonParser, PrefersTheMembersOfAnEnvelopeToThoseOfItsLine) {
+  const std::string_view line = R"({"a":1,"b":2,"cut)";
+  event::Arena arena;
+  Entry entry{.line = line, .envelope = R"({"b":3})"};
+  ASSERT_TRUE(pipeline_of("| json").value()->run(entry, arena));
+  EXPECT_EQ(shown_labels(entry.labels), "a=1 b=3");
+  EXPECT_EQ(entry.line, line);
 }
 
 TEST(JsonParser, UnescapesValuesAndBlanksWhatIsNotText) {
@@ -78,16 +87,16 @@ TEST(Parsers, ReadTenThousandFieldsAndThenReportAnError) {
     pairs += fmt::format("k{}={} ", i % 9'000, i);
   }
   const std::string kept = " | keep k5, k8999, last";
-  EXPECT_EQ(labels_after("| json" + kept, object + "}"), "k5=9005 k8999=8999");
+  EXPECT_EQ(labels_after("| json" + kept, object + "}"), "k5=5 k8999=8999");
   EXPECT_EQ(labels_after("| json" + kept, object + R"("last":1})"),
-            with_error("JSONParserErr", "k5=9005 k8999=8999"));
+            with_error("JSONParserErr", "k5=5 k8999=8999"));
   EXPECT_EQ(labels_after("| logfmt" + kept, pairs + "last=1"),
-            with_error("LogfmtParserErr", "k5=9005 k8999=8999"));
+            with_error("LogfmtParserErr", "k5=5 k8999=8999"));
   EXPECT_EQ(labels_after("| unpack", object + R"("_entry":"x"})"), with_error("JSONParserErr"));
 
   const std::string all = labels_after("| logfmt", pairs);
   EXPECT_EQ(std::ranges::count(all, '='), 9'000);
-  EXPECT_THAT(all, HasSubstr(" k999=9999"));
+  EXPECT_THAT(all, ::testing::EndsWith(" k999=999"));
   EXPECT_THAT(all, Not(HasSubstr("__error__")));
 }
 
@@ -99,6 +108,17 @@ TEST(Parsers, RenameFieldsThatMeetAStreamLabelAndDiscardThoseThatMeetMetadata) {
   for (const char* parser : {"| logfmt", "| logfmt site, owner", "| pattern `site=<site> <owner>`",
                              "| regexp `=(?P<site>.)(?P<owner>.)`"})
     EXPECT_EQ(labels_after(parser, "site=1 owner=2", site_and_owner()), expected) << parser;
+}
+
+TEST(Parsers, KeepTheFirstOfKeysThatGiveOneName) {
+  EXPECT_EQ(labels_after("| json", R"({"a.b":1,"a_b":2,"a":{"b":3}})"), "a_b=1");
+  EXPECT_EQ(labels_after("| json", R"({"a_b":"","a.b":2})"), "a_b=");
+  EXPECT_EQ(labels_after("| json", R"({"a_b":null,"a.b":2})"), "a_b=2");
+  EXPECT_EQ(labels_after("| json", R"({"site":1,"site":2})", site_and_owner()),
+            "m:owner=meta s:site=label site_extracted=1");
+  EXPECT_EQ(labels_after("| logfmt", "a_b= a.b=1 a_b=2"), "a_b=1");
+  EXPECT_EQ(labels_after("| unpack", R"({"a.b":"1","a_b":"2","_entry":"x"})"), "a_b=1");
+  EXPECT_EQ(labels_after("| logfmt a_b", "a.b=1 a_b=2"), "a_b=2");
 }
 
 TEST(Parsers, RememberStreamLabelsThatWereRemoved) {
@@ -139,8 +159,8 @@ TEST(JsonPaths, AreCheckedEvenIfNobodyReadsThem) {
 
 TEST(LogfmtParser, ReadsPairs) {
   EXPECT_EQ(labels_after("| logfmt", "\ta=1  b.c=\"x \\\"y\\\" z=2\" ü=ö a=3 e= f g=\"\""),
-            "_=ö a=3 b_c=x \"y\" z=2");
-  EXPECT_EQ(labels_after("| logfmt --keep-empty", "a=1 e= f g=\"\" a"), "a= e= f= g=");
+            "_=ö a=1 b_c=x \"y\" z=2");
+  EXPECT_EQ(labels_after("| logfmt --keep-empty", "a=1 e= f g=\"\" a"), "a=1 e= f= g=");
   EXPECT_EQ(labels_after("| logfmt", R"({"a":"b=c d"})"), "");
 }
 

@@ -73,7 +73,6 @@ bool Pipeline::run(Entry& entry, event::Arena& arena) const {
   return std::ranges::all_of(steps_, [&](const StagePtr& step) {
     // Callers check between lines, which is often enough for ordinary ones.
     const bool is_large = entry.line.size() > kLargeLineBytes || entry.labels.size() > kManyLabels;
-    state.begin_stage();
     if ((is_large && query::interrupted_now()) || !step->run(state)) return false;
     if (!entry.envelope.empty() && step->changes_line) entry.envelope = {};
     return true;
