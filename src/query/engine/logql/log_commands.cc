@@ -11,6 +11,7 @@
 #include <vector>
 
 #include <functional>
+#include "data/event/parse/copied_names.h"
 #include "query/engine/logql/arguments.h"
 #include "query/engine/logql/entry_reader.h"
 #include "query/engine/logql/row_filter.h"
@@ -198,7 +199,8 @@ Result<event::EventBatch> labels_as_fields(event::EventBatch batch) {
   for (auto& [name, values] : columns) {
     values.append_nulls(batch.rows() - values.size());
     const bool is_taken = name != event::kHost && batch.find(name) != nullptr;
-    const std::string field = std::string(name) + (is_taken ? "_extracted" : "");
+    const std::string field =
+        std::string(name).append(is_taken ? event::kOverriddenMetadataSuffix : "");
     batch.set(field, values_or_else(values.finish(), batch.find(field)));
   }
   return batch;

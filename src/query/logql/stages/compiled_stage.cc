@@ -12,7 +12,7 @@ void Needs::add_all(const WantedLabels& more) {
 }
 
 bool Needs::claim_field(std::string_view name) {
-  if (!has(name) && !has(std::string(name).append(kClashSuffix))) return false;
+  if (!has(name) && !has(std::string(name).append(event::kOverriddenMetadataSuffix))) return false;
   if (clashes) clashes->emplace(name);
   return true;
 }

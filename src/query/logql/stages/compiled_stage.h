@@ -56,8 +56,9 @@ struct Needs {
   // Whether a missing field and an empty one come to the same for the label of an extraction that
   // follows `earlier` ones.
   bool is_plain_target(const std::string& label, const auto& earlier) const {
-    return !is_error_label(label) && !has(std::string(label).append(kClashSuffix)) &&
-           !label.ends_with(kClashSuffix) &&
+    return !is_error_label(label) &&
+           !has(std::string(label).append(event::kOverriddenMetadataSuffix)) &&
+           !label.ends_with(event::kOverriddenMetadataSuffix) &&
            std::ranges::none_of(earlier, [&](const auto& each) { return each.label == label; });
   }
   // No columns can stand in for what the parsers so far read.

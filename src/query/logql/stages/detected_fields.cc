@@ -38,7 +38,7 @@ bool detect_json_fields(LineState& state, KeysOfLabels& keys_of) {
     name = state.arena.copy(name);
     state.set_field(name, stages::field_value(raw, state.arena));
     if (state.is_reserved(name))
-      name = state.arena.copy(std::string(name).append(stages::kClashSuffix));
+      name = state.arena.copy(std::string(name).append(event::kOverriddenMetadataSuffix));
     keys_of.try_emplace(name, keys);
   };
   const stages::WantedFields all;

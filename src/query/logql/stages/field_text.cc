@@ -104,8 +104,10 @@ WantedFields::WantedFields(Needs& needs) : is_all_(!needs.labels) {
   };
   for (const std::string_view name : *needs.labels) {
     if (!is_error_label(name)) field_named(name).is_read = true;
-    if (name.size() > kClashSuffix.size() && name.ends_with(kClashSuffix))
-      field_named(name.substr(0, name.size() - kClashSuffix.size())).is_read_with_suffix = true;
+    if (name.size() > event::kOverriddenMetadataSuffix.size() &&
+        name.ends_with(event::kOverriddenMetadataSuffix))
+      field_named(name.substr(0, name.size() - event::kOverriddenMetadataSuffix.size()))
+          .is_read_with_suffix = true;
   }
 }
 

@@ -61,9 +61,9 @@ void LineState::assign(Label* found, std::string_view name, std::string_view val
 void LineState::add_field(std::string_view name, std::string_view value, bool replaces_parsed) {
   Label* found = find_to_change(name);
   if (is_reserved(name, found)) {
-    const std::size_t size = name.size() + kClashSuffix.size();
+    const std::size_t size = name.size() + event::kOverriddenMetadataSuffix.size();
     char* const longer = arena.allocate(size);
-    std::ranges::copy(kClashSuffix, std::ranges::copy(name, longer).out);
+    std::ranges::copy(event::kOverriddenMetadataSuffix, std::ranges::copy(name, longer).out);
     name = {longer, size};
     found = find_to_change(name);
   }

@@ -10,6 +10,7 @@
 #include <vector>
 #include "data/event/column.h"
 #include "data/event/line_fields.h"
+#include "data/event/parse/copied_names.h"
 #include "query/logql/labels/labels.h"
 
 namespace lynxdb::logql {
@@ -26,8 +27,6 @@ struct Entry {
 };
 
 namespace stages {
-
-inline constexpr std::string_view kClashSuffix = "_extracted";
 
 // The values of `__error__`.
 inline constexpr std::string_view kJsonError = "JSONParserErr";
@@ -60,7 +59,7 @@ class LineState {
     return label == nullptr ? std::string_view() : label->value;
   }
 
-  // Whether a parsed field of this name gets kClashSuffix: the names of the stream's labels, even
+  // Whether a parsed field of this name gets `_extracted`: the names of the stream's labels, even
   // if a stage has removed them, and those of the error labels.
   bool is_reserved(std::string_view name) { return is_reserved(name, find(name)); }
 

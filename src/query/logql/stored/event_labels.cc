@@ -56,7 +56,7 @@ std::unique_ptr<const QueriedShape> queried_shape(StoredShape stored, const Labe
   auto& labels = shape->stored.labels;
   if (query.wants_level()) labels.try_emplace(std::string(kDetectedLevel));
   for (const auto& [name, place] : labels) {
-    std::string clash_name = name + std::string(kClashSuffix);
+    std::string clash_name = name + std::string(event::kOverriddenMetadataSuffix);
     if (labels.contains(clash_name)) clash_name.clear();
     if (query.wants(name) || query.wants(clash_name))
       shape->wanted.push_back(
@@ -279,8 +279,8 @@ class StoredEventLabels final : public EventLabels {
     }
     for (const std::string& label : *options.wanted) {
       labels.insert(label);
-      if (label.ends_with(kClashSuffix))
-        labels.insert(label.substr(0, label.size() - kClashSuffix.size()));
+      if (label.ends_with(event::kOverriddenMetadataSuffix))
+        labels.insert(label.substr(0, label.size() - event::kOverriddenMetadataSuffix.size()));
     }
     return labels;
   }

@@ -7,20 +7,22 @@
 #include <string_view>
 #include <vector>
 
+#include "data/event/parse/copied_names.h"
+
 namespace lynxdb::logql {
 
 inline constexpr std::string_view kServiceName = "service_name";
 inline constexpr std::string_view kUnknownService = "unknown_service";
 inline constexpr std::string_view kDetectedLevel = "detected_level";
 inline constexpr std::string_view kSourceName = "source";
-// Of metadata that has the name of a stream label, and of a second field that is spelled like a
-// label. Further ones also get a number.
-inline constexpr std::string_view kClashSuffix = "_extracted";
 
-// `a` for `a_extracted` and `a_extracted2`; empty for other names.
+// `a` for `a_extracted` and `a_extracted2`, the names of further fields that are spelled like it.
+// Empty for other names.
 inline std::string_view clashing_label(std::string_view label) {
   label = label.substr(0, label.find_last_not_of("0123456789") + 1);
-  return label.substr(0, label.ends_with(kClashSuffix) ? label.size() - kClashSuffix.size() : 0);
+  return label.substr(0, label.ends_with(event::kOverriddenMetadataSuffix)
+                             ? label.size() - event::kOverriddenMetadataSuffix.size()
+                             : 0);
 }
 
 // The first of these that a stream has is its service_name, if it has none of its own.

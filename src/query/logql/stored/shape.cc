@@ -65,7 +65,8 @@ class ShapeBuilder {
         for (const std::string_view field : classes[is_stream ? 0 : 1].other_fields) {
           std::string name = label;
           while (spellings_.contains(name))
-            name = label + std::string(kClashSuffix) + (++number > 1 ? std::to_string(number) : "");
+            name = label + std::string(event::kOverriddenMetadataSuffix) +
+                   (++number > 1 ? std::to_string(number) : "");
           add(name, field, is_stream ? &LabelPlace::stream : &LabelPlace::metadata);
         }
     }
