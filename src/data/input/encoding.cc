@@ -9,6 +9,7 @@
 
 #include "data/input/binary_files.h"
 #include "platform/base/ascii.h"
+#include "platform/base/byte_block.h"
 #include "platform/base/text.h"
 #include "platform/base/utf8.h"
 #include "platform/base/utf8_decoding.h"
@@ -55,12 +56,6 @@ bool has_utf8_character(std::string_view line) {
   return false;
 }
 
-bool is_ascii(std::string_view text) {
-  unsigned char seen = 0;
-  for (const char c : text) seen |= static_cast<unsigned char>(c);
-  return seen < 0x80;
-}
-
 bool is_valid(std::string_view text) { return simdjson::validate_utf8(text.data(), text.size()); }
 
 // Whether its first lines are UTF-8, and could hardly be text in `named`.
@@ -70,7 +65,7 @@ bool refutes(std::string_view start, const Encoding& named) {
   if (lines.empty() || !is_valid(lines)) return false;
   // A line feed in UTF-16 or UTF-32 has a zero.
   if (named.newline().size() > 1) return start.find('\0') == std::string_view::npos;
-  return is_default_label(named.name()) && !is_ascii(lines);
+  return is_default_label(named.name()) && !base::is_ascii(lines);
 }
 
 }  // namespace
@@ -236,7 +231,7 @@ std::size_t Windows1252Converter::take_records(std::string_view text, bool is_en
   if (is_end) whole = text.size();
   if (whole == 0) {
     // A line may be a document of any size: what is ASCII need not wait for its end.
-    if (text.size() < kRecordBytesMax && !is_ascii(text)) return 0;
+    if (text.size() < kRecordBytesMax && !base::is_ascii(text)) return 0;
     whole = text.size();
   }
   std::string_view lines = text.substr(0, whole);

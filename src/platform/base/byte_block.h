@@ -6,11 +6,13 @@
 // attribute, which loops built on it need too.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <bit>
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
+#include <string_view>
 #include <type_traits>
 
 #define LYNXDB_INLINE __attribute__((always_inline)) inline
@@ -118,6 +120,26 @@ LYNXDB_INLINE std::uint32_t short_not_ascii(const char* p) { return mask_of(shor
 LYNXDB_INLINE std::uint32_t short_special_or_not_ascii(const char* p) {
   return short_special_in_json(p) | short_not_ascii(p);
 }
+
+// How many bytes come before the first that is not ASCII.
+inline std::size_t ascii_prefix(std::string_view text) {
+  constexpr std::size_t kBlock = kShortBlockBytes;
+  const auto high_bits = [&](std::size_t at) { return short_not_ascii(text.data() + at); };
+  std::size_t at = 0;
+  if (text.size() < kBlock) {
+    while (at < text.size() && (text[at] & 0x80) == 0) ++at;
+    return at;
+  }
+  while (at + 4 * kBlock < text.size() &&
+         (high_bits(at) | high_bits(at + kBlock) | high_bits(at + 2 * kBlock) |
+          high_bits(at + 3 * kBlock)) == 0)
+    at += 4 * kBlock;
+  while (at + kBlock < text.size() && high_bits(at) == 0) at += kBlock;
+  at = std::min(at, text.size() - kBlock);
+  return at + static_cast<std::size_t>(std::countr_zero(high_bits(at) | 1U << kBlock));
+}
+
+inline bool is_ascii(std::string_view text) { return ascii_prefix(text) == text.size(); }
 
 // These read exactly 32 bytes. Without AVX2 they work in halves, because GCC would compare a
 // ByteBlock byte by byte.

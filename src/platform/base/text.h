@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <string>
 #include <string_view>
 
@@ -45,7 +46,14 @@ constexpr std::string_view take_until(std::string_view& text, char separator) {
   return part;
 }
 
-// The same for a line, which loses a final carriage return.
+// Whether `word` is one of `choices`, such as `on|off`.
+constexpr bool is_choice(std::string_view choices, std::string_view word) {
+  while (!choices.empty())
+    if (take_until(choices, '|') == word) return true;
+  return false;
+}
+
+// Removes and returns a line, which loses a final carriage return.
 constexpr std::string_view take_line(std::string_view& text) {
   const std::string_view line = take_until(text, '\n');
   return line.ends_with('\r') ? line.substr(0, line.size() - 1) : line;
@@ -60,6 +68,13 @@ constexpr std::string_view without_line_end(std::string_view line) {
 // Of dotted names: `a.b.c` lies below `a` and `a.b`.
 constexpr bool lies_below(std::string_view name, std::string_view parent) {
   return name.size() > parent.size() && name[parent.size()] == '.' && name.starts_with(parent);
+}
+
+// Whether `part` is a view into `text`.
+inline bool lies_within(std::string_view part, std::string_view text) {
+  const std::less_equal<> not_after;
+  return not_after(text.data(), part.data()) &&
+         not_after(part.data() + part.size(), text.data() + text.size());
 }
 
 // Removes `prefix` if `text` starts with it.

@@ -10,6 +10,19 @@
 namespace lynxdb::base {
 namespace {
 
+TEST(IsChoice, AcceptsOnlyWholeChoices) {
+  for (const char* word : {"on", "off"}) EXPECT_TRUE(is_choice("on|off", word)) << word;
+  for (const char* word : {"", "of", "on|off"}) EXPECT_FALSE(is_choice("on|off", word)) << word;
+}
+
+TEST(LiesWithin, ComparesPlacesAndNotBytes) {
+  const std::string_view text = "abab";
+  EXPECT_TRUE(lies_within(text, text));
+  EXPECT_TRUE(lies_within(text.substr(2), text));
+  EXPECT_FALSE(lies_within(text.substr(2), text.substr(0, 3)));
+  EXPECT_FALSE(lies_within(text.substr(0, 2), text.substr(1)));
+}
+
 TEST(Trim, RemovesWhatIsspaceAcceptsFromTheEndsOnly) {
   for (int byte = 0; byte < 256; ++byte) {
     const std::string pad(2, static_cast<char>(byte));

@@ -47,12 +47,6 @@ constexpr FormerKey kFormerKeys[] = {
     {"storage.tiering_parallelism"},       {"views.max_backfill_memory_bytes"},
 };
 
-bool is_choice(std::string_view choices, std::string_view value) {
-  while (!choices.empty())
-    if (base::take_until(choices, '|') == value) return true;
-  return false;
-}
-
 bool is_within(const SettingKey& key, std::uint64_t value) {
   return key.min <= value && value <= key.max;
 }
@@ -63,7 +57,7 @@ bool fits(const SettingKey& key, std::string_view value) {
       return true;
     case kList:
       return key.choices.empty() ||
-             std::ranges::all_of(split_list(value), std::bind_front(is_choice, key.choices));
+             std::ranges::all_of(split_list(value), std::bind_front(base::is_choice, key.choices));
     case kBool:
       return parse_bool(value).has_value();
     case kInteger: {
@@ -81,7 +75,7 @@ bool fits(const SettingKey& key, std::string_view value) {
     case kPeriod:
       return retention::parse_period(value).has_value();
     case kChoice:
-      return is_choice(key.choices, value);
+      return base::is_choice(key.choices, value);
     case kAddress:
       return (value.empty() && key.otherwise.empty()) ||
              parse_address(value, default_port(key)).has_value();

@@ -12,6 +12,7 @@
 #include "data/event/label_fields.h"
 #include "data/event/parse/label_column.h"
 #include "data/input/exact_format.h"
+#include "platform/base/byte_block.h"
 #include "query/files/byte_stream.h"
 #include "query/files/chunk_buffer.h"
 #include "query/files/event_cuts.h"
@@ -48,10 +49,6 @@ struct Complaints {
 
 std::string count_of(std::uint64_t n, std::string_view what) {
   return std::to_string(n) + " " + std::string(what) + (n == 1 ? "" : "s");
-}
-
-bool is_ascii(std::string_view text) {
-  return std::ranges::none_of(text, [](char c) { return static_cast<unsigned char>(c) >= 0x80; });
 }
 
 // Parsers give this source to events that name none, so that one parser serves many small files.
@@ -201,7 +198,7 @@ LineSource::LineSource(LineInput input, const ScanRequest& request, Execution& e
       cancellation_(&execution.cancellation),
       wants_text_(request.all_fields || !request.fields.empty() || !request.raw_contains.empty()),
       searches_ascii_(!request.raw_contains.empty() &&
-                      std::ranges::all_of(request.raw_contains, is_ascii)),
+                      std::ranges::all_of(request.raw_contains, base::is_ascii)),
       bytes_total_(input.listing->size_bytes.value_or(0)),
       pool_(kChunkBytes + (8U << 10U), 2 * execution.threads + 2),
       members_(Members::of(input.listing, cancellation_)),

@@ -10,12 +10,6 @@
 namespace lynxdb::server {
 namespace {
 
-bool spells(std::string_view parameter, std::string_view name) {
-  while (!parameter.empty())
-    if (base::take_until(parameter, '|') == name) return true;
-  return false;
-}
-
 Error unknown(std::string_view name, std::span<const std::string_view> parameters) {
   constexpr std::size_t kShownMax = 64;
   Error error{ErrorCode::kInvalidArgument,
@@ -46,7 +40,8 @@ Error repeated(std::string_view name, std::string_view before) {
 Result<> check_parameters(const Parameters& given, std::span<const std::string_view> known) {
   std::vector<std::string_view> seen(known.size());
   for (const auto& [name, value] : given.all()) {
-    const auto found = std::ranges::find_if(known, [&](auto one) { return spells(one, name); });
+    const auto found =
+        std::ranges::find_if(known, [&](auto one) { return base::is_choice(one, name); });
     if (found == known.end()) return unknown(name, known);
     std::string_view& before = seen[static_cast<std::size_t>(found - known.begin())];
     if (!before.empty()) return repeated(name, before);

@@ -6,6 +6,7 @@
 
 #include "data/patterns/message.h"
 #include "data/patterns/template.h"
+#include "platform/base/byte_block.h"
 #include "platform/base/text_search.h"
 #include "platform/base/text_words.h"
 #include "platform/base/utf8.h"
@@ -25,7 +26,7 @@ namespace {
 using base::is_continuation;
 
 std::size_t character_count(std::string_view text) {
-  return is_ascii(text) ? text.size() : base::count_characters(text);
+  return base::is_ascii(text) ? text.size() : base::count_characters(text);
 }
 
 // --- lower, upper
@@ -81,7 +82,7 @@ ColumnPtr parts_of_column(const Column& column, const Part& part) {
 
 // Cuts bytes, or whole characters of `set`, from the ends.
 std::string_view trim_set(std::string_view text, std::string_view set, bool left, bool right) {
-  if (is_ascii(set)) {
+  if (base::is_ascii(set)) {
     while (left && !text.empty() && set.find(text.front()) != set.npos) text.remove_prefix(1);
     while (right && !text.empty() && set.find(text.back()) != set.npos) text.remove_suffix(1);
     return text;
@@ -125,9 +126,9 @@ std::string_view substr(std::string_view text, std::int64_t start, std::int64_t 
   if (count <= 0) return {};
   // What lies behind the part does not matter.
   if (start > 0 && count < std::ssize(text) - start &&
-      is_ascii(text.substr(0, static_cast<std::size_t>(start + count))))
+      base::is_ascii(text.substr(0, static_cast<std::size_t>(start + count))))
     return text.substr(static_cast<std::size_t>(start - 1), static_cast<std::size_t>(count));
-  const bool ascii = is_ascii(text);
+  const bool ascii = base::is_ascii(text);
   const auto size = static_cast<std::int64_t>(ascii ? text.size() : character_count(text));
   std::int64_t begin = start > 0 ? start - 1 : 0;
   if (start < 0) begin = start < -size ? 0 : size + start;
@@ -210,7 +211,7 @@ ColumnPtr len_of_column(const Column& column) {
       lengths[last] = static_cast<std::int64_t>(texts[last].size());
       end += texts[last].size();
     }
-    if (is_ascii({begin, end})) continue;
+    if (base::is_ascii({begin, end})) continue;
     for (std::size_t row = first; row < last; ++row)
       lengths[row] = static_cast<std::int64_t>(character_count(texts[row]));
   }

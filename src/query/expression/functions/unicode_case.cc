@@ -3,7 +3,6 @@
 #include <utf8proc.h>
 
 #include <algorithm>
-#include <bit>
 #include <cstring>
 
 #include "platform/base/byte_block.h"
@@ -17,24 +16,6 @@ namespace {
 utf8proc_int32_t simple_upper(utf8proc_int32_t c) {
   constexpr utf8proc_int32_t kSharpS = 0xdf;
   return c == kSharpS ? c : utf8proc_toupper(c);
-}
-
-// How many bytes come before the first that is not ASCII.
-std::size_t ascii_prefix(std::string_view text) {
-  constexpr std::size_t kBlock = base::kShortBlockBytes;
-  const auto high_bits = [&](std::size_t at) { return base::short_not_ascii(text.data() + at); };
-  std::size_t at = 0;
-  if (text.size() < kBlock) {
-    while (at < text.size() && (text[at] & 0x80) == 0) ++at;
-    return at;
-  }
-  while (at + 4 * kBlock < text.size() &&
-         (high_bits(at) | high_bits(at + kBlock) | high_bits(at + 2 * kBlock) |
-          high_bits(at + 3 * kBlock)) == 0)
-    at += 4 * kBlock;
-  while (at + kBlock < text.size() && high_bits(at) == 0) at += kBlock;
-  at = std::min(at, text.size() - kBlock);
-  return at + static_cast<std::size_t>(std::countr_zero(high_bits(at) | 1U << kBlock));
 }
 
 // Flips the case of the 26 letters from `first` on.
@@ -59,7 +40,7 @@ void copy_flipped(std::string_view text, char first, char* out) {
 void append_mapped(std::string_view text, char first, utf8proc_int32_t (*map)(utf8proc_int32_t),
                    std::string& out) {
   while (!text.empty()) {
-    if (const std::size_t ascii = ascii_prefix(text); ascii > 0) {
+    if (const std::size_t ascii = base::ascii_prefix(text); ascii > 0) {
       out += text.substr(0, ascii);
       copy_flipped(text.substr(0, ascii), first, out.data() + out.size() - ascii);
       text.remove_prefix(ascii);
@@ -75,8 +56,6 @@ void append_mapped(std::string_view text, char first, utf8proc_int32_t (*map)(ut
 }
 
 }  // namespace
-
-bool is_ascii(std::string_view text) { return ascii_prefix(text) == text.size(); }
 
 void append_lower(std::string_view text, std::string& out) {
   append_mapped(text, 'A', utf8proc_tolower, out);

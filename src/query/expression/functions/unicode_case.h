@@ -11,6 +11,4 @@ namespace lynxdb::query {
 void append_lower(std::string_view text, std::string& out);
 void append_upper(std::string_view text, std::string& out);
 
-bool is_ascii(std::string_view text);
-
 }  // namespace lynxdb::query

@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "platform/base/ascii.h"
+#include "platform/base/byte_block.h"
 #include "platform/base/utf8.h"
 #include "query/execution/interrupted.h"
-#include "query/expression/functions/unicode_case.h"
 #include "query/expression/patterns/match_loop.h"
 #include "query/expression/patterns/regex_literal.h"
 #include "query/expression/patterns/regex_words.h"
@@ -149,7 +149,7 @@ std::size_t Regex::compile_cost() const {
 // On ASCII both engines find the same.
 const BoundedRegex& Regex::engine_for(std::string_view text, TextNotes& notes) const {
   if (word_engine_ == nullptr) return *engine_;
-  if (!notes.is_ascii) notes.is_ascii = is_ascii(text);
+  if (!notes.is_ascii) notes.is_ascii = base::is_ascii(text);
   if (*notes.is_ascii) return *engine_;
   if (word_engine_->get()) return **word_engine_->engine;
   // The limits leave room for every accepted pattern, unless another RE2 needs far more.

@@ -4,11 +4,11 @@
 #include <map>
 #include <set>
 
+#include "platform/base/byte_block.h"
 #include "platform/base/utf8.h"
 #include "platform/base/utf8_decoding.h"
 #include "platform/base/utf8_encoding.h"
 #include "query/execution/interrupted.h"
-#include "query/expression/functions/unicode_case.h"
 #include "query/expression/patterns/regex.h"
 #include "query/regex/bounded_regex.h"
 
@@ -40,7 +40,7 @@ std::set<std::string> letter_atoms(std::string_view pattern) {
     const std::string_view atom = pattern.substr(0, length);
     if (atom.starts_with("\\Q"))
       for_each_wide_character(atom, [&](auto, std::string_view each) { atoms.emplace(each); });
-    else if (!is_ascii(atom) ||
+    else if (!base::is_ascii(atom) ||
              (atom.contains('\\') && atom.find_first_of("pPx234567") != atom.npos))
       atoms.emplace(atom);
   }

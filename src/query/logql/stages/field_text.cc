@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <functional>
 
 #include <ranges>
 #include "data/event/parse/json_escapes.h"
@@ -41,12 +40,6 @@ std::string_view with_spaces_for_invalid(std::string_view text, event::Arena& ar
     rest.remove_prefix(is_replaced ? kReplacementCharacter.size() : 1);
   }
   return {begin, out};
-}
-
-bool is_part_of(std::string_view part, std::string_view whole) {
-  const std::less_equal<> not_after;
-  return not_after(whole.data(), part.data()) &&
-         not_after(part.data() + part.size(), whole.data() + whole.size());
 }
 
 }  // namespace
@@ -134,7 +127,7 @@ bool WantedFields::set_stored(LineState& state) const {
 }
 
 std::string_view WantedFields::keep(std::string_view name, const LineState& state) const {
-  if (is_all_) return is_part_of(name, state.entry.line) ? name : state.arena.copy(name);
+  if (is_all_) return base::lies_within(name, state.entry.line) ? name : state.arena.copy(name);
   for (const Field& field : fields_)
     if (field.name == name) return field.name;
   return {};

@@ -4,7 +4,7 @@
 #include <cstddef>
 
 #include "platform/base/ascii.h"
-#include "query/expression/functions/unicode_case.h"
+#include "platform/base/byte_block.h"
 
 namespace lynxdb::logql::stages {
 namespace {
@@ -42,8 +42,8 @@ std::string_view without_outer_wildcards(std::string_view pattern) {
 
 // The Kelvin sign and the long s are the only other characters that fold to ASCII letters.
 bool has_kelvin_or_long_s(std::string_view line) {
-  return !query::is_ascii(line) && (line.find("\u212a") != std::string_view::npos ||
-                                    line.find("\u017f") != std::string_view::npos);
+  return !base::is_ascii(line) && (line.find("\u212a") != std::string_view::npos ||
+                                   line.find("\u017f") != std::string_view::npos);
 }
 
 }  // namespace
@@ -54,7 +54,7 @@ Result<LineRegex> LineRegex::compile(std::string_view pattern) {
   const bool ignores_case = pattern.starts_with("(?i)");
   if (ignores_case) pattern.remove_prefix(4);
   const std::vector<std::string> words = literal_alternatives(without_outer_wildcards(pattern));
-  if (words.size() > kSearchedWordsMax || (ignores_case && !query::is_ascii(pattern)))
+  if (words.size() > kSearchedWordsMax || (ignores_case && !base::is_ascii(pattern)))
     return compiled;
   for (const std::string& word : words) {
     compiled.words_.emplace_back(

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <bit>
-#include <functional>
 #include <set>
 #include <string>
 
@@ -12,6 +11,7 @@
 #include "platform/base/ascii.h"
 #include "platform/base/byte_block.h"
 #include "platform/base/hash.h"
+#include "platform/base/text.h"
 #include "platform/base/text_hash.h"
 #include "storage/segment/encoding/prefetch.h"
 
@@ -123,12 +123,6 @@ bool looks_like_id(std::string_view field, ValueView value, std::int64_t time_ns
          text.find(number.is_null() ? ' ' : '.') == std::string_view::npos;
 }
 
-bool lies_within(std::string_view part, std::string_view text) {
-  const std::less_equal<> not_after;
-  return not_after(text.data(), part.data()) &&
-         not_after(part.data() + part.size(), text.data() + text.size());
-}
-
 void append_keys(KeyKind kind, const std::vector<std::uint32_t>& codes, std::vector<Key>& keys) {
   keys.resize(keys.size() + codes.size());
   std::ranges::transform(codes, keys.end() - std::ssize(codes),
@@ -207,7 +201,7 @@ void KeyExtractor::for_each_text(const auto& take) {
     }
     const std::span<const std::string_view> texts = column->string_values();
     column->null_bitmap().for_each_present(texts.size(), [&](std::size_t row) {
-      if (column != raw_ && has_lines && lies_within(texts[row], raw_->string_values()[row]))
+      if (column != raw_ && has_lines && base::lies_within(texts[row], raw_->string_values()[row]))
         return;
       prefetch_text(texts, row);
       take(texts[row]);
