@@ -11,11 +11,6 @@
 namespace lynxdb::cli {
 namespace {
 
-template <typename... Nodes>
-bool is_any_of(const spl2::Command& command) {
-  return (std::holds_alternative<Nodes>(command.node) || ...);
-}
-
 bool only_picks_rows(const spl2::Command& command) {
   using namespace spl2;
   return is_any_of<SearchCommand, WhereCommand, RegexCommand, HeadCommand, TailCommand, SortCommand,

@@ -543,6 +543,11 @@ struct Command {
   std::vector<PipelinePtr> inner{};  // The subsearches in its expressions (subsearches.h).
 };
 
+template <typename... Nodes>
+bool is_any_of(const Command& command) {
+  return (std::holds_alternative<Nodes>(command.node) || ...);
+}
+
 // --- Pipelines and queries
 // -----------------------------------------------------------------------------
 

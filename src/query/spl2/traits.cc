@@ -97,8 +97,7 @@ Traits traits_of(const Command& command) {
 bool makes_rows(const Command& command) {
   if (const auto* node = std::get_if<DescriptorCommand>(&command.node))
     return node->descriptor->makes_rows();
-  return std::holds_alternative<MultisearchCommand>(command.node) ||
-         std::holds_alternative<InputLookupCommand>(command.node);
+  return is_any_of<MultisearchCommand, InputLookupCommand>(command);
 }
 
 bool looks_up_rows(const Command& command) {

@@ -208,10 +208,7 @@ Result<std::string> view_shard_text(const Layout& layout) {
 }
 
 Result<> check_view_commands(const spl2::Pipeline& pipeline) {
-  const auto is_aggregation = [](const spl2::Command& command) {
-    return std::holds_alternative<spl2::StatsCommand>(command.node) ||
-           std::holds_alternative<spl2::TimechartCommand>(command.node);
-  };
+  const auto is_aggregation = spl2::is_any_of<spl2::StatsCommand, spl2::TimechartCommand>;
   if (pipeline.commands.empty() || !is_aggregation(pipeline.commands.back()))
     return invalid_view("a view's query must end with stats or timechart",
                         "apply later commands when you read the view");

@@ -17,15 +17,10 @@
 namespace lynxdb::server {
 namespace {
 
-template <typename... Nodes>
-bool is_one_of(const spl2::Command& command) {
-  return (std::holds_alternative<Nodes>(command.node) || ...);
-}
-
 // Of the last of the commands that count: whether the counts would be the same without it.
 bool changes_no_count(const spl2::Command& command, const HistogramShape& shape) {
   if (!query::keeps_row_count(command)) return false;
-  if (shape.by.empty() || is_one_of<spl2::FieldsCommand>(command)) return true;
+  if (shape.by.empty() || spl2::is_any_of<spl2::FieldsCommand>(command)) return true;
   const auto* rex = std::get_if<spl2::RexCommand>(&command.node);
   query::FieldSet read;
   read.add(shape.by);
@@ -54,7 +49,7 @@ class CountingPipeline {
     // LogQL's commands keep `_time`, but would drop its copy.
     const bool keeps_time = query::is_filter(command) || command.name.starts_with("logql_");
     if (!keeps_time && !std::exchange(carries_time_, true)) TRY(add_text("| eval `#1` = _time"));
-    if (is_one_of<spl2::FieldsCommand, spl2::RenameCommand>(command)) TRY(carry_series());
+    if (spl2::is_any_of<spl2::FieldsCommand, spl2::RenameCommand>(command)) TRY(carry_series());
     auto* fields = std::get_if<spl2::FieldsCommand>(&command.node);
     if (fields != nullptr && !fields->remove) {
       fields->fields.push_back({"#1", false, {}});
@@ -110,7 +105,7 @@ class CountingPipeline {
 }  // namespace
 
 std::vector<spl2::Command> leading_row_commands(std::vector<spl2::Command> commands) {
-  std::erase_if(commands, is_one_of<spl2::SortCommand, spl2::ReverseCommand>);
+  std::erase_if(commands, spl2::is_any_of<spl2::SortCommand, spl2::ReverseCommand>);
   commands.erase(std::ranges::find_if_not(commands, query::is_transform), commands.end());
   return commands;
 }

@@ -288,11 +288,8 @@ void feed(Api& api, queries::QueryContext& context, const ExchangePtr& exchange,
 Result<QueryPtr> with_only_lines(const QueryPtr& query, queries::QueryContext& context) {
   const auto keeps_lines = [](const spl2::Command& command) {
     return spl2::traits_of(command).filters() ||
-           std::holds_alternative<spl2::HeadCommand>(command.node) ||
-           std::holds_alternative<spl2::TailCommand>(command.node) ||
-           std::holds_alternative<spl2::SortCommand>(command.node) ||
-           std::holds_alternative<spl2::DedupCommand>(command.node) ||
-           std::holds_alternative<spl2::ReverseCommand>(command.node);
+           spl2::is_any_of<spl2::HeadCommand, spl2::TailCommand, spl2::SortCommand,
+                           spl2::DedupCommand, spl2::ReverseCommand>(command);
   };
   if (!query->ctes.empty() || !std::ranges::all_of(query->main->commands, keeps_lines) ||
       TRY(queries::find_materialized(*TRY(context.view()), query->main->sources)))

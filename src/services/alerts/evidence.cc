@@ -51,10 +51,7 @@ void add_label_filter(logql::Matcher matcher, logql::LogQuery& logs) {
 
 // Stages can give a label another value than the selector asked for.
 bool selects_other_streams(const logql::LogQuery& logs, const Labels& values) {
-  const auto sets_labels = [](const logql::Stage& stage) {
-    return std::holds_alternative<logql::LabelFormatStage>(stage.node) ||
-           std::holds_alternative<logql::LabelListStage>(stage.node);
-  };
+  const auto sets_labels = logql::is_stage_of<logql::LabelFormatStage, logql::LabelListStage>;
   return std::ranges::none_of(logs.stages, sets_labels) &&
          std::ranges::any_of(logs.selector, [&](const logql::Matcher& matcher) {
            const auto known = values.find(matcher.name);

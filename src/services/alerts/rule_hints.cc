@@ -82,8 +82,7 @@ std::string absence_hint(const spl2::Pipeline& pipeline, CountTest wanted) {
       test = count_test(*where->expr, counts);
     } else if (const auto* search = std::get_if<spl2::SearchCommand>(&command.node)) {
       test = count_test(*search->expr, counts);
-    } else if (!std::holds_alternative<spl2::SortCommand>(command.node) &&
-               !std::holds_alternative<spl2::FieldsCommand>(command.node)) {
+    } else if (!spl2::is_any_of<spl2::SortCommand, spl2::FieldsCommand>(command)) {
       counts = group_counts(command);
       is_timechart = std::holds_alternative<spl2::TimechartCommand>(command.node);
     }

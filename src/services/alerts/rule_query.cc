@@ -121,8 +121,7 @@ std::string text_keeping_time(const spl2::Query& tree, const std::string& writte
 bool reads_beyond_window(const Command& command) {
   const auto* patterns = std::get_if<spl2::PatternsCommand>(&command.node);
   return (patterns != nullptr && patterns->previous_ns != 0) ||
-         std::holds_alternative<spl2::CompareCommand>(command.node) ||
-         std::holds_alternative<spl2::TimechartCommand>(command.node);
+         spl2::is_any_of<spl2::CompareCommand, spl2::TimechartCommand>(command);
 }
 
 void find_searches(const spl2::Query& tree, RuleQuery& query) {

@@ -68,10 +68,8 @@ class WeightedWalk {
 
   bool accepts(const spl2::Command& command) {
     if (!keeps_events_and_times(command)) event_times_.clear();
-    if (is_filter(command) || std::holds_alternative<spl2::RexCommand>(command.node) ||
-        spl2::arguments_of<spl2::FillnullCommand>(command) != nullptr ||
-        std::holds_alternative<spl2::RenameCommand>(command.node) ||
-        std::holds_alternative<spl2::TopCommand>(command.node))
+    if (is_filter(command) || spl2::arguments_of<spl2::FillnullCommand>(command) != nullptr ||
+        spl2::is_any_of<spl2::RexCommand, spl2::RenameCommand, spl2::TopCommand>(command))
       return !reads_time(fields_before(command, FieldSet()));
     return std::visit([this](const auto& node) { return this->follow(node); }, command.node);
   }

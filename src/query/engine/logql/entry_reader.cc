@@ -16,11 +16,6 @@ namespace {
 
 constexpr std::size_t kEntryArenaBytesMax = std::size_t{1} << 20U;
 
-bool has_template(const logql::Stage& stage) {
-  return std::holds_alternative<logql::LineFormatStage>(stage.node) ||
-         std::holds_alternative<logql::LabelFormatStage>(stage.node);
-}
-
 // Names that begin with \x01 are the scan's own, such as the position of a row.
 bool differs_in_every_row(std::string_view field) {
   return field == event::kTime || field == event::kRaw || field == event::kId ||
@@ -42,7 +37,8 @@ Result<EntryReader> EntryReader::make(const LogqlArguments& arguments, Options o
   const auto parts = std::make_shared<Parts>();
   parts->stages = TRY(logql::parse_stages(arguments.texts[1]));
   parts->options = std::move(options);
-  parts->has_templates = std::ranges::any_of(parts->stages, has_template);
+  parts->has_templates = std::ranges::any_of(
+      parts->stages, logql::is_stage_of<logql::LineFormatStage, logql::LabelFormatStage>);
   EntryReader reader;
   reader.parts_ = parts;
   reader = TRY(reader.at(0));
@@ -98,10 +94,7 @@ std::vector<std::string> EntryReader::fields_read() const {
 }
 
 bool EntryReader::stages_read_only_labels() const {
-  const auto ignores_line = [](const logql::Stage& stage) {
-    return std::holds_alternative<logql::LabelFilter>(stage.node) ||
-           std::holds_alternative<logql::LabelListStage>(stage.node);
-  };
+  const auto ignores_line = logql::is_stage_of<logql::LabelFilter, logql::LabelListStage>;
   return !parts_->options.unwrap && !parts_->has_templates &&
          (!pipeline_->reads_line() || !line_fields().empty() ||
           std::ranges::all_of(parts_->stages, ignores_line));

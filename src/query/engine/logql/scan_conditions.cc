@@ -309,10 +309,7 @@ std::optional<RowCondition> capture_condition(const logql::LabelFilter& filter,
                                               std::span<const logql::Stage> before,
                                               std::span<const std::string> stream_labels) {
   const auto& [label, op, value] = filter.matcher;
-  const auto captures = [](const logql::Stage& stage) {
-    return std::holds_alternative<logql::PatternStage>(stage.node) ||
-           std::holds_alternative<logql::RegexpStage>(stage.node);
-  };
+  const auto captures = logql::is_stage_of<logql::PatternStage, logql::RegexpStage>;
   const auto parser = std::ranges::find_if(before, captures);
   if (parser == before.end() || filter.kind != logql::LabelFilter::Kind::kText ||
       op != logql::MatchOp::kEqual)

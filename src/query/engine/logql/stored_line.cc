@@ -33,9 +33,7 @@ std::optional<LabelOrigin> origin_of(const std::string& label, std::span<const l
     if (logql::may_change_line(stage) ||
         std::holds_alternative<logql::LabelFormatStage>(stage.node))
       return std::nullopt;
-    if (!std::holds_alternative<logql::LineFilter>(stage.node) &&
-        !std::holds_alternative<logql::LabelFilter>(stage.node))
-      makers.push_back(stage);
+    if (!logql::is_stage_of<logql::LineFilter, logql::LabelFilter>(stage)) makers.push_back(stage);
   }
   logql::Pipeline::Output output{logql::WantedLabels(std::in_place), false};
   output.labels->insert(label);

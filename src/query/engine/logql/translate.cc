@@ -196,8 +196,8 @@ Result<std::string> logql_events_text(const logql::LogQuery& query, const LogqlS
   std::vector<logql::Stage> stages = query.stages;
   const std::string candidates = candidates_text(query, scope) + take_line_filters(stages, scope);
   // What follows the last filter drops no line.
-  while (!stages.empty() && !std::holds_alternative<logql::LineFilter>(stages.back().node) &&
-         !std::holds_alternative<logql::LabelFilter>(stages.back().node))
+  while (!stages.empty() &&
+         !logql::is_stage_of<logql::LineFilter, logql::LabelFilter>(stages.back()))
     stages.pop_back();
   if (stages.empty() && query.selector.empty()) return candidates;
   return candidates + " | " +

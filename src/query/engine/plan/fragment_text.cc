@@ -57,10 +57,9 @@ void describe_limit(Plan& plan) {
   if (!scan.limit || scan.limit->order.empty() ||
       std::ranges::any_of(plan.sources, &spl2::SourceName::cte))
     return;
-  const auto end = std::ranges::find_if(plan.commands, [](const PlannedCommand& planned) {
-    return std::holds_alternative<spl2::HeadCommand>(planned.command.node) ||
-           std::holds_alternative<spl2::TailCommand>(planned.command.node);
-  });
+  const auto end =
+      std::ranges::find_if(plan.commands, spl2::is_any_of<spl2::HeadCommand, spl2::TailCommand>,
+                           &PlannedCommand::command);
   const auto count = static_cast<std::size_t>(end - plan.commands.begin()) + 1;
   if (std::string text = fragment_of(plan.commands, count, scan.level); !text.empty())
     scan.filter_text = std::move(text);

@@ -86,13 +86,12 @@ bool lets_few_rows_out(std::span<const PlannedCommand> commands) {
 bool ignores_other_columns(const spl2::Pipeline& sample) {
   bool is_grouped = false;
   for (const spl2::Command& command : sample.commands) {
-    const auto& node = command.node;
     if (!command.inner.empty() || rereads(command)) return false;
     is_grouped = is_grouped || is_aggregating(command);
-    const auto* fields = std::get_if<spl2::FieldsCommand>(&node);
-    if (!is_grouped && !std::holds_alternative<spl2::EvalCommand>(node) &&
-        !std::holds_alternative<spl2::EventstatsCommand>(node) &&
-        !std::holds_alternative<spl2::StreamstatsCommand>(node) &&
+    const auto* fields = std::get_if<spl2::FieldsCommand>(&command.node);
+    if (!is_grouped &&
+        !spl2::is_any_of<spl2::EvalCommand, spl2::EventstatsCommand, spl2::StreamstatsCommand>(
+            command) &&
         (fields == nullptr || !fields->remove))
       return false;
   }

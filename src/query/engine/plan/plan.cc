@@ -26,8 +26,7 @@ bool rereads(const spl2::Command& command) {
     return facets->mode == spl2::SpotlightMode::kOnset;
   const auto* patterns = std::get_if<spl2::PatternsCommand>(&command.node);
   return (patterns != nullptr && patterns->previous_ns != 0) ||
-         std::holds_alternative<spl2::CompareCommand>(command.node) ||
-         std::holds_alternative<spl2::ContextCommand>(command.node);
+         spl2::is_any_of<spl2::CompareCommand, spl2::ContextCommand>(command);
 }
 
 bool reverses_ties(const Plan& plan, std::size_t sort, bool newest_first) {

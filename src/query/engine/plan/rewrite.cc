@@ -13,17 +13,10 @@
 #include "query/engine/transforms/scalar_condition.h"
 #include "query/engine/transforms/search.h"
 #include "query/expression/compile.h"
+#include "query/spl2/descriptor.h"
 #include "query/spl2/traits.h"
 
 namespace lynxdb::query {
-namespace {
-
-template <typename T>
-const T* as(const spl2::Command& command) {
-  return std::get_if<T>(&command.node);
-}
-
-}  // namespace
 
 bool keeps_row_count(const spl2::Command& command) {
   const spl2::Traits traits = spl2::traits_of(command);
@@ -31,11 +24,10 @@ bool keeps_row_count(const spl2::Command& command) {
 }
 
 bool commutes(const FieldSet& read, const spl2::Command& command) {
-  if (as<spl2::SortCommand>(command) != nullptr || as<spl2::ReverseCommand>(command) != nullptr)
-    return true;
+  if (spl2::is_any_of<spl2::SortCommand, spl2::ReverseCommand>(command)) return true;
   if (const CommandDescriptor* descriptor = find_descriptor(command))
     return keeps_row_count(command) && !descriptor->may_change(read);
-  if (const auto* fields = as<spl2::FieldsCommand>(command)) {
+  if (const auto* fields = spl2::arguments_of<spl2::FieldsCommand>(command)) {
     if (fields->remove || read.all()) return false;
     return std::ranges::all_of(read.names(), [&](const std::string& name) {
       return std::ranges::any_of(
@@ -57,7 +49,7 @@ bool is_transform(const spl2::Command& command) { return spl2::traits_of(command
 
 void fold_conditions(PlannedCommands& commands, std::int64_t now_ns) {
   for (std::size_t i = 0; i < commands.size();) {
-    const auto* where = as<spl2::WhereCommand>(commands[i].command);
+    const auto* where = spl2::arguments_of<spl2::WhereCommand>(commands[i].command);
     const bool reads_fields = where == nullptr || !commands[i].command.inner.empty() ||
                               !fields_of(*where->expr).names().empty();
     if (reads_fields) {
@@ -92,13 +84,11 @@ void push_down_filters(PlannedCommands& commands) {
 
 void limit_sorts(PlannedCommands& commands) {
   for (std::size_t i = 0; i < commands.size(); ++i) {
-    if (as<spl2::SortCommand>(commands[i].command) == nullptr &&
-        as<spl2::ReverseCommand>(commands[i].command) == nullptr)
-      continue;
+    if (!spl2::is_any_of<spl2::SortCommand, spl2::ReverseCommand>(commands[i].command)) continue;
     std::size_t next = i + 1;
     while (next < commands.size() && keeps_row_count(commands[next].command)) ++next;
     if (next == commands.size()) continue;
-    const auto* head = as<spl2::HeadCommand>(commands[next].command);
+    const auto* head = spl2::arguments_of<spl2::HeadCommand>(commands[next].command);
     if (head == nullptr) continue;
     commands[i].row_limit = head->count;
     base::note_taken(base::Shortcut::kSortLimit);
@@ -124,7 +114,7 @@ void drop_dead_evals(PlannedCommands& commands, const FieldSet& needed) {
     after = fields_before(commands[i].command, std::move(after));
   }
   std::erase_if(commands, [](const PlannedCommand& planned) {
-    const auto* eval = as<spl2::EvalCommand>(planned.command);
+    const auto* eval = spl2::arguments_of<spl2::EvalCommand>(planned.command);
     return eval != nullptr && eval->assignments.empty();
   });
 }
@@ -222,19 +212,19 @@ bool leaves_messages_alone(const spl2::EvalCommand& eval) {
 
 std::vector<std::string> fields_instead_of_raw(const PlannedCommands& commands) {
   for (const PlannedCommand& planned : commands) {
-    const auto* patterns = as<spl2::PatternsCommand>(planned.command);
+    const auto* patterns = spl2::arguments_of<spl2::PatternsCommand>(planned.command);
     FieldSet read;
     if (patterns != nullptr && patterns->field.empty()) {
       for (const std::string& key : patterns->by) read.add(key);
       if (!read.may_read(event::kRaw)) return message_fields(*patterns);
     }
-    const auto* facets = as<spl2::FacetsCommand>(planned.command);
+    const auto* facets = spl2::arguments_of<spl2::FacetsCommand>(planned.command);
     if (facets != nullptr && facets->fields.empty()) {
       if (facets->condition) read = fields_of(*facets->condition);
       if (!read.may_read(event::kRaw))
         return facets->has_templates ? message_fields({}) : std::vector{std::string(event::kTime)};
     }
-    const auto* eval = as<spl2::EvalCommand>(planned.command);
+    const auto* eval = spl2::arguments_of<spl2::EvalCommand>(planned.command);
     if (eval != nullptr && leaves_messages_alone(*eval)) continue;
     if (!is_filter(planned.command) || fields_before(planned.command, {}).may_read(event::kRaw))
       break;
@@ -273,15 +263,16 @@ ScanRequest scan_request(const PlannedCommands& commands, const FieldSet& needed
   for (const PlannedCommand& planned : commands) {
     const spl2::Command& command = planned.command;
     if (!is_filter(command)) break;
-    if (const auto* search = as<spl2::SearchCommand>(command)) {
+    if (const auto* search = spl2::arguments_of<spl2::SearchCommand>(command)) {
       request.raw_contains.append_range(required_literals(*search->expr));
       narrow(*search->expr, now_ns, request);
     }
-    if (const auto* where = as<spl2::WhereCommand>(command)) {
+    if (const auto* where = spl2::arguments_of<spl2::WhereCommand>(command)) {
       narrow(*where->expr, now_ns, request);
       require_landmark(*where->expr, request);
     }
-    if (const auto* regex = as<spl2::RegexCommand>(command); regex != nullptr && !regex->negated)
+    if (const auto* regex = spl2::arguments_of<spl2::RegexCommand>(command);
+        regex != nullptr && !regex->negated)
       require_landmark(as_condition(*regex), request);
   }
 
@@ -297,7 +288,7 @@ ScanRequest scan_request(const PlannedCommands& commands, const FieldSet& needed
   const bool has_filters = next > 0;
   while (next < commands.size() && keeps_row_count(commands[next].command)) ++next;
   if (next == commands.size()) return request;
-  if (const auto* head = as<spl2::HeadCommand>(commands[next].command)) {
+  if (const auto* head = spl2::arguments_of<spl2::HeadCommand>(commands[next].command)) {
     request.passing_wanted = std::max<std::uint64_t>(head->count, 1);
     if (!has_filters) request.rows_wanted = request.passing_wanted;
   }

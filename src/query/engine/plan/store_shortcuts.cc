@@ -35,8 +35,7 @@ bool compares_two_fields(const spl2::Expr& expr) {
 
 bool is_whole_filter(const spl2::Command& command, std::int64_t now_ns) {
   // A mistake in a regular expression has ended the query before it is planned.
-  if (std::holds_alternative<spl2::SearchCommand>(command.node) ||
-      std::holds_alternative<spl2::RegexCommand>(command.node) ||
+  if (spl2::is_any_of<spl2::SearchCommand, spl2::RegexCommand>(command) ||
       descriptor_filter(command, now_ns))
     return true;
   const auto* where = std::get_if<spl2::WhereCommand>(&command.node);

@@ -157,8 +157,7 @@ std::vector<std::string> missing_column_hints(const spl2::Command& command, cons
   const auto is_known = [&](const std::string& name) { return known.contains(name); };
   const std::set<std::string> read = names_in(command, spl2::field_use(command));
   // In expressions a call is a column, whose arguments are not read, or else a function.
-  const bool names_no_functions = std::holds_alternative<spl2::SortCommand>(command.node) ||
-                                  std::holds_alternative<spl2::FieldsCommand>(command.node);
+  const bool names_no_functions = spl2::is_any_of<spl2::SortCommand, spl2::FieldsCommand>(command);
   std::string calls;
   for (const std::string& name : read)
     if (name.ends_with(')') && is_known(name) && !names_no_functions) calls += name;

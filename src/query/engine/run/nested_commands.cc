@@ -20,9 +20,7 @@ spl2::TimeBounds searched_range(const Plan& plan) {
 }  // namespace
 
 bool runs_nested_commands(const spl2::Command& command) {
-  return std::holds_alternative<spl2::DeferredCommand>(command.node) ||
-         std::holds_alternative<spl2::AppendpipeCommand>(command.node) ||
-         std::holds_alternative<spl2::MapCommand>(command.node);
+  return spl2::is_any_of<spl2::DeferredCommand, spl2::AppendpipeCommand, spl2::MapCommand>(command);
 }
 
 Result<const spl2::Pipeline*> PipelineBuilder::with_wildcards_expanded(

@@ -151,8 +151,7 @@ bool is_cheap(const spl2::Command& command) {
                                [](const auto& each) { return is_cheap(*each.expr); });
   if (const CommandDescriptor* descriptor = find_descriptor(command))
     return !descriptor->is_costly();
-  return !std::holds_alternative<spl2::RexCommand>(command.node) &&
-         !std::holds_alternative<spl2::RegexCommand>(command.node);
+  return !spl2::is_any_of<spl2::RexCommand, spl2::RegexCommand>(command);
 }
 
 }  // namespace

@@ -27,11 +27,6 @@ bool takes_outer_grouping(const VectorAggregation& outer, const RangeAggregation
          (outer.function == VectorFunction::kMax && function == kMax);
 }
 
-template <typename... Nodes>
-bool is_stage_of(const Stage& stage) {
-  return (std::holds_alternative<Nodes>(stage.node) || ...);
-}
-
 // As in Loki, lines that a skipped parser would reject are then no error.
 void skip_unread_parsers(std::vector<Stage>& stages) {
   if (std::ranges::any_of(stages, is_stage_of<LabelFilter, LineFormatStage, LabelFormatStage>))

@@ -95,10 +95,13 @@ struct Stage {
   TextSpan span{};
 };
 
+template <typename... Nodes>
+bool is_stage_of(const Stage& stage) {
+  return (std::holds_alternative<Nodes>(stage.node) || ...);
+}
+
 inline bool may_change_line(const Stage& stage) {
-  return std::holds_alternative<LineFormatStage>(stage.node) ||
-         std::holds_alternative<UnpackStage>(stage.node) ||
-         std::holds_alternative<DecolorizeStage>(stage.node);
+  return is_stage_of<LineFormatStage, UnpackStage, DecolorizeStage>(stage);
 }
 
 struct LogQuery {

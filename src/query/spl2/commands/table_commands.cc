@@ -50,8 +50,7 @@ std::optional<std::size_t> find_chart(const std::vector<Command>& commands) {
     const auto* fill = arguments_of<FillnullCommand>(commands[i]);
     if (const auto* eval = std::get_if<EvalCommand>(&node)) {
       for (const auto& each : eval->assignments) assigned.push_back(each.field);
-    } else if (!std::holds_alternative<SortCommand>(node) &&
-               !std::holds_alternative<HeadCommand>(node) &&
+    } else if (!is_any_of<SortCommand, HeadCommand>(commands[i]) &&
                (fill == nullptr || fill->value != FillnullCommand().value)) {
       break;
     }
