@@ -106,8 +106,7 @@ std::optional<Expr> without_shared_subject(const Expr& call) {
         test.args[0]->name == "tonumber" || spl2::is_random(*test.args[0]) ||
         spl2::to_text(*test.args[0]) != spl2::to_text(*call.args[0]->args[0]))
       return {};
-    test.args[0] =
-        std::make_shared<Expr>(Expr{.kind = ExprKind::kField, .name = std::string(kSubjectField)});
+    test.args[0] = spl2::field_node(std::string(kSubjectField));
     shared.args[i] = std::make_shared<Expr>(std::move(test));
   }
   return shared;

@@ -53,8 +53,7 @@ Result<AggregationSpec::Call> field_call(std::string function, const std::string
   call.aggregate.function = std::move(function);
   call.aggregate.output = std::move(output);
   if (field.empty()) return call;
-  call.aggregate.argument =
-      std::make_shared<const spl2::Expr>(spl2::Expr{.kind = spl2::ExprKind::kField, .name = field});
+  call.aggregate.argument = spl2::field_node(field);
   call.argument = TRY(compile(*call.aggregate.argument, 0));
   return call;
 }

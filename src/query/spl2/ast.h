@@ -94,6 +94,12 @@ struct Expr {
   PipelinePtr sub{};         // Of a null literal that stands for the value of this subsearch.
 };
 
+inline ExprPtr node_of(Expr expr) { return std::make_shared<const Expr>(std::move(expr)); }
+inline ExprPtr literal_node(Literal value) { return node_of({.literal = std::move(value)}); }
+inline ExprPtr field_node(std::string name) {
+  return node_of({.kind = ExprKind::kField, .name = std::move(name)});
+}
+
 void collect_field_names(const Expr& expr, std::set<std::string>& names);
 
 // --- Search expressions (start of a query, `search`)

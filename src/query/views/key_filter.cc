@@ -32,8 +32,7 @@ spl2::Command index_condition(const std::string& index) {
   const spl2::Expr equals{
       .kind = spl2::ExprKind::kCompare,
       .op = spl2::Op::kEq,
-      .args = {field_expr(std::string(event::kIndex)),
-               std::make_shared<const spl2::Expr>(spl2::Expr{.literal = index})}};
+      .args = {spl2::field_node(std::string(event::kIndex)), spl2::literal_node(index)}};
   return {.node = spl2::WhereCommand{std::make_shared<const spl2::Expr>(equals)}, .name = "where"};
 }
 

@@ -255,17 +255,11 @@ bool Layout::reads(std::string_view index) const {
   });
 }
 
-spl2::ExprPtr field_expr(std::string name) {
-  return std::make_shared<const spl2::Expr>(
-      spl2::Expr{.kind = spl2::ExprKind::kField, .name = std::move(name)});
-}
-
 spl2::ExprPtr bucket_expr(const Buckets& buckets) {
   spl2::Expr call{.kind = spl2::ExprKind::kCall, .name = "time_bucket"};
-  call.args.push_back(field_expr(std::string(event::kTime)));
+  call.args.push_back(spl2::field_node(std::string(event::kTime)));
   for (const std::string& text : {buckets.span.text, buckets.zone_name})
-    if (!text.empty())
-      call.args.push_back(std::make_shared<const spl2::Expr>(spl2::Expr{.literal = text}));
+    if (!text.empty()) call.args.push_back(spl2::literal_node(text));
   return std::make_shared<const spl2::Expr>(std::move(call));
 }
 

@@ -81,7 +81,6 @@ Result<LayoutPtr> make_layout(const spl2::Pipeline& pipeline, LayoutPtr parent,
 Result<LayoutPtr> make_layout(std::span<const std::string> queries,
                               base::FeatureLevel store_level = base::kNewestFeatureLevel);
 
-spl2::ExprPtr field_expr(std::string name);
 // The start of the bucket that holds `_time`.
 spl2::ExprPtr bucket_expr(const Buckets& buckets);
 

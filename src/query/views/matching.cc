@@ -96,7 +96,7 @@ bool can_answer(const Layout& view, spl2::Pipeline pipeline) {
     const query::FieldSet read = query::fields_before(command, {});
     return query::is_filter(command) && !own.contains(spl2::to_text(command)) && !read.all() &&
            std::ranges::all_of(read.names(), [&](const std::string& name) {
-             return find_key(view, {field_expr(name), name, {}}) != nullptr;
+             return find_key(view, {spl2::field_node(name), name, {}}) != nullptr;
            });
   });
   const Result<LayoutPtr> made = make_layout(pipeline, nullptr, view.level);

@@ -73,7 +73,7 @@ Result<Projection> Projection::from_version(const Layout& before, const Layout& 
   std::vector<spl2::ExprPtr> keys;
   for (const spl2::ByKey& key : layout.keys) {
     const spl2::ByKey* same = find_key(before, key);
-    keys.push_back(same == nullptr ? nullptr : field_expr(same->output));
+    keys.push_back(same == nullptr ? nullptr : spl2::field_node(same->output));
   }
   return make(before, layout, {}, keys);
 }

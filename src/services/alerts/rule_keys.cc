@@ -98,9 +98,7 @@ class KeyTracker {
     std::map<std::string, StableColumn> fresh;
     for (const std::string& key : keys) {
       spl2::ExprPtr& expr = written[key];
-      if (expr == nullptr)
-        expr =
-            std::make_shared<spl2::Expr>(spl2::Expr{.kind = spl2::ExprKind::kField, .name = key});
+      if (expr == nullptr) expr = spl2::field_node(key);
       std::size_t nodes = 0;
       fresh[key] = {{key}, has_grouped_ ? substituted(expr, nodes) : expr};
       if (!has_grouped_) query_.key_expressions[key] = spl2::to_text(*expr);

@@ -144,10 +144,7 @@ class SessionizeDescriptor final
     spl2::EventstatsCommand totals;
     totals.aggregates = {TRY(field_call("max", "session_end", "session_end")).aggregate,
                          TRY(field_call("sum", "session_events", "session_events")).aggregate};
-    totals.by = {{std::make_shared<const spl2::Expr>(
-                      spl2::Expr{.kind = spl2::ExprKind::kField, .name = kSessionNumber}),
-                  kSessionNumber,
-                  {}}};
+    totals.by = {{spl2::field_node(kSessionNumber), kSessionNumber, {}}};
     rows = TRY(make_eventstats(std::move(rows), totals, {}, execution));
     return make_transform_operator(
         std::move(rows), {make_fields({.remove = true, .fields = {{kSessionNumber, false, {}}}})},

@@ -76,12 +76,10 @@ void keep_texts(const event::Column& column, RowMask& mask, const auto& passes) 
 // Of a function such as `contains`, or without one of a regular expression.
 std::optional<RowCondition> text_condition(const std::string& function, const std::string& text,
                                            std::string_view name = event::kRaw) {
-  const spl2::Expr field{.kind = spl2::ExprKind::kField, .name = std::string(name)};
   return row_condition(
       spl2::Expr{.kind = function.empty() ? spl2::ExprKind::kRegex : spl2::ExprKind::kCall,
                  .name = function,
-                 .args = {std::make_shared<spl2::Expr>(field),
-                          std::make_shared<spl2::Expr>(spl2::Expr{.literal = text})}},
+                 .args = {spl2::field_node(std::string(name)), spl2::literal_node(text)}},
       0);
 }
 

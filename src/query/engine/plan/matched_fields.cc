@@ -461,11 +461,9 @@ std::vector<std::string> raw_landmarks(const spl2::Expr& condition) {
 }
 
 spl2::Expr as_condition(const spl2::RegexCommand& regex) {
-  const spl2::Expr field{.kind = spl2::ExprKind::kField, .name = regex.field};
-  const spl2::Expr pattern{.literal = regex.regex};
   return {.kind = spl2::ExprKind::kRegex,
           .rules = regex.rules,
-          .args = {std::make_shared<spl2::Expr>(field), std::make_shared<spl2::Expr>(pattern)}};
+          .args = {spl2::field_node(regex.field), spl2::literal_node(regex.regex)}};
 }
 
 }  // namespace lynxdb::query

@@ -144,17 +144,14 @@ Result<> share_cut(Rereading& parts, std::size_t place, const TimeShift& shift) 
   if (kept.size() > kSharedMax)
     return Error{ErrorCode::kInvalidArgument, "chart or top keeps over 100,000 values to compare",
                  "give it limit=0, or a lower limit"};
-  const auto node = [](spl2::Expr expr) {
-    return std::make_shared<const spl2::Expr>(std::move(expr));
-  };
   spl2::Expr is_kept{.kind = spl2::ExprKind::kIn, .args = {cut->args[2]}};
-  for (const std::string& key : kept) is_kept.args.push_back(node({.literal = key}));
+  for (const std::string& key : kept) is_kept.args.push_back(spl2::literal_node(key));
   spl2::Expr state = *cut;
-  state.args = {node(std::move(is_kept)), node({.literal = spl2::kGroupKeptInBoth}),
-                node({.literal = spl2::kGroupCut})};
+  state.args = {spl2::node_of(std::move(is_kept)), spl2::literal_node(spl2::kGroupKeptInBoth),
+                spl2::literal_node(spl2::kGroupCut)};
   spl2::Expr shared = *cut;
-  shared.args[1] = node(std::move(state));
-  cut = node(std::move(shared));
+  shared.args[1] = spl2::node_of(std::move(state));
+  cut = spl2::node_of(std::move(shared));
   return {};
 }
 

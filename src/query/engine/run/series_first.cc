@@ -16,6 +16,9 @@ namespace {
 
 using spl2::ExprKind;
 using spl2::ExprPtr;
+using spl2::field_node;
+using spl2::literal_node;
+using spl2::node_of;
 
 // In one batch. So many also tell that the filters keep enough to be worth running twice.
 constexpr std::size_t kManySeries = 4096;
@@ -56,11 +59,6 @@ class ManySeriesWatch final : public SeriesWatch {
   mutable std::atomic<bool> gave_up_{false};
 };
 
-ExprPtr node_of(spl2::Expr expr) { return std::make_shared<const spl2::Expr>(std::move(expr)); }
-ExprPtr literal_node(spl2::Literal value) { return node_of({.literal = std::move(value)}); }
-ExprPtr field_node(std::string name) {
-  return node_of({.kind = ExprKind::kField, .name = std::move(name)});
-}
 spl2::Command eval_command(std::string field, ExprPtr value) {
   return {spl2::EvalCommand{{{std::move(field), std::move(value), {}}}}, "eval"};
 }
