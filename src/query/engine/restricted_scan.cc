@@ -336,11 +336,7 @@ class HiddenReads {
   bool in_shard(const ScanRequest& request) const {
     if (request.shard_text.empty()) return false;
     const Result<spl2::Query> shard = read_shard_text(request.shard_text, request.level);
-    if (!shard) return true;
-    FieldSet read = FieldSet::everything();
-    for (std::size_t i = shard->main->commands.size(); i-- > 0;)
-      read = fields_before(shard->main->commands[i], std::move(read));
-    return in_set(read);
+    return !shard || in_set(fields_before_all(shard->main->commands, FieldSet::everything()));
   }
 
   // True if nothing was removed.

@@ -95,9 +95,7 @@ class WeightedWalk {
   }
 
   bool follow(const spl2::BinCommand& bin) {
-    FieldSet read;
-    read.add(bin.field);
-    if (reads_time(read) &&
+    if (reads_time(FieldSet::of({bin.field})) &&
         (bin.number_span || !times_.contains(bin.field) || !add_grid(bin.time_span, bin.zone)))
       return false;
     times_.erase(bin.output.empty() ? bin.field : bin.output);
@@ -264,9 +262,7 @@ std::optional<SummaryShard> summary_shard(const ScanRequest& scan, std::int64_t 
   WeightedWalk walk(summary.grids, std::move(event_times));
   for (const spl2::Command& command : commands)
     if (!walk.accepts(command)) return std::nullopt;
-  FieldSet before;
-  for (std::size_t i = commands.size(); i-- > 0;)
-    before = fields_before(commands[i], std::move(before));
+  FieldSet before = fields_before_all(commands, {});
   read.add(before);
   if (read.may_read(event::kRaw) || read.may_read(event::kId) ||
       read.may_read(event::kAttachedValues))

@@ -186,9 +186,8 @@ class TransactionDescriptor final
     return text;
   }
   spl2::FieldUse fields() const override {
-    FieldSet read;
+    FieldSet read = FieldSet::of(arguments.fields);
     read.add(event::kTime);
-    for (const std::string& field : arguments.fields) read.add(field);
     for (const auto& condition : {arguments.startswith, arguments.endswith}) {
       if (condition && condition->search) read.add(fields_of(*condition->search));
       if (condition && condition->expr) read.add(fields_of(*condition->expr));

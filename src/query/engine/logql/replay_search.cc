@@ -279,8 +279,7 @@ class ReplaySearch {
                                                  std::span<const event::StreamRange> searched,
                                                  TiedTimes& ties) const {
     Reading reading = TRY(candidates(times));
-    reading.needed = FieldSet();
-    reading.needed.add(event::kTime);
+    reading.needed = FieldSet::of({event::kTime});
     const OperatorPtr rows = TRY(scan_.open(reading));
     while (const std::optional<event::EventBatch> batch = TRY(rows->next())) {
       const event::ColumnPtr* const column = batch->find(event::kTime);

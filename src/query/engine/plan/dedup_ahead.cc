@@ -21,8 +21,7 @@ std::optional<ScanFilter> dedup_ahead(const Plan& plan, std::size_t place, bool 
   const auto* dedup = std::get_if<spl2::DedupCommand>(&commands[end].command.node);
   if (dedup == nullptr) return std::nullopt;
 
-  FieldSet keys;
-  for (const std::string& field : dedup->fields) keys.add(field);
+  FieldSet keys = FieldSet::of(dedup->fields);
   std::vector<spl2::SortKey> order;
   for (std::size_t i = end; i-- > place;) {
     if (i == sort) {

@@ -117,11 +117,11 @@ struct Before {
     return needed;
   }
   FieldSet operator()(const spl2::AppendpipeCommand& command) {
-    needed.add(read_by(*command.sub));
+    needed.add(fields_before_all(command.sub->commands, needed));
     return needed;
   }
   FieldSet operator()(const spl2::DeferredCommand& command) {
-    if (!command.needs.columns) return read_by(*command.sample);
+    if (!command.needs.columns) return fields_before_all(command.sample->commands, needed);
     if (needed.all() || !prunes_wildcards()) return FieldSet::everything();
     // It fills each column from that column alone, which may be a path into another one.
     if (whole.name == "filldown") {
@@ -137,12 +137,6 @@ struct Before {
                : FieldSet::everything();
   }
   static bool prunes_wildcards() { return base::is_enabled(base::Shortcut::kLateFields); }
-  FieldSet read_by(const spl2::Pipeline& pipeline) const {
-    FieldSet before = needed;
-    for (const spl2::Command& command : std::views::reverse(pipeline.commands))
-      before = fields_before(command, std::move(before));
-    return before;
-  }
   FieldSet operator()(const spl2::StatsCommand& command) {
     return with_inputs({}, command.aggregates, command.by);
   }
@@ -200,6 +194,12 @@ FieldSet fields_of(const spl2::SearchExpr& expr) {
 
 FieldSet fields_before(const spl2::Command& command, FieldSet needed) {
   return std::visit(Before{command, std::move(needed)}, command.node);
+}
+
+FieldSet fields_before_all(std::span<const spl2::Command> commands, FieldSet needed) {
+  for (const spl2::Command& command : std::views::reverse(commands))
+    needed = fields_before(command, std::move(needed));
+  return needed;
 }
 
 FieldSet declared_fields_before(const spl2::FieldUse& use, FieldSet needed) {

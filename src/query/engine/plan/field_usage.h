@@ -2,6 +2,7 @@
 #pragma once
 
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -16,6 +17,12 @@ class FieldSet {
   static FieldSet everything() {
     FieldSet set;
     set.all_ = true;
+    return set;
+  }
+  template <typename Names = std::initializer_list<std::string_view>>
+  static FieldSet of(const Names& names) {
+    FieldSet set;
+    for (const std::string_view name : names) set.add(name);
     return set;
   }
 
@@ -55,6 +62,7 @@ FieldSet fields_of(const spl2::SearchExpr& expr);  // With `_raw` when it search
 // The fields that `command` must get so that those in `needed` come out right behind it. May name
 // more than is read, never less.
 FieldSet fields_before(const spl2::Command& command, FieldSet needed);
+FieldSet fields_before_all(std::span<const spl2::Command> commands, FieldSet needed);
 // The same for a command that declares `use`.
 FieldSet declared_fields_before(const spl2::FieldUse& use, FieldSet needed);
 // Whether such a command may change a field that `read` depends on.

@@ -106,8 +106,7 @@ void plan_late_fields(Plan& plan, const QueryOptions& options, const PlanContext
       std::ranges::any_of(plan.sources, &spl2::SourceName::cte) ||
       std::ranges::any_of(plan.commands, rereads, &PlannedCommand::command))
     return;
-  FieldSet early;
-  early.add(event::kTime);
+  FieldSet early = FieldSet::of({event::kTime});
   const spl2::Command* transaction = nullptr;
   std::size_t end = 0;
   for (; end < plan.commands.size(); ++end) {

@@ -283,8 +283,7 @@ class FieldUses {
     } else {
       return false;
     }
-    FieldSet messages;
-    for (const std::string_view name : event::kMessageFields) messages.add(name);
+    const FieldSet messages = FieldSet::of(event::kMessageFields);
     if (!is_filter(command) && !commutes(messages, command)) is_raw_last_resort_ = false;
     return true;
   }

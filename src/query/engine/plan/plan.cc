@@ -222,10 +222,7 @@ std::vector<spl2::SourceName> sources_of(const spl2::Pipeline& pipeline,
 }
 
 FieldSet printed_fields(const Shape& shape) {
-  if (!shape.columns) return FieldSet::everything();
-  FieldSet printed;
-  for (const std::string& name : *shape.columns) printed.add(name);
-  return printed;
+  return shape.columns ? FieldSet::of(*shape.columns) : FieldSet::everything();
 }
 
 std::vector<FieldSet> needed_along(const PlannedCommands& commands, const FieldSet& needed) {

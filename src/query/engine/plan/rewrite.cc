@@ -38,9 +38,7 @@ bool commutes(const FieldSet& read, const spl2::Command& command) {
 }
 
 bool commutes_with_time(const spl2::Command& command) {
-  FieldSet time;
-  time.add(event::kTime);
-  return commutes(time, command);
+  return commutes(FieldSet::of({event::kTime}), command);
 }
 
 bool is_filter(const spl2::Command& command) { return spl2::traits_of(command).filters(); }
@@ -213,17 +211,13 @@ bool leaves_messages_alone(const spl2::EvalCommand& eval) {
 std::vector<std::string> fields_instead_of_raw(const PlannedCommands& commands) {
   for (const PlannedCommand& planned : commands) {
     const auto* patterns = spl2::arguments_of<spl2::PatternsCommand>(planned.command);
-    FieldSet read;
-    if (patterns != nullptr && patterns->field.empty()) {
-      for (const std::string& key : patterns->by) read.add(key);
-      if (!read.may_read(event::kRaw)) return message_fields(*patterns);
-    }
+    if (patterns != nullptr && patterns->field.empty() &&
+        !FieldSet::of(patterns->by).may_read(event::kRaw))
+      return message_fields(*patterns);
     const auto* facets = spl2::arguments_of<spl2::FacetsCommand>(planned.command);
-    if (facets != nullptr && facets->fields.empty()) {
-      if (facets->condition) read = fields_of(*facets->condition);
-      if (!read.may_read(event::kRaw))
-        return facets->has_templates ? message_fields({}) : std::vector{std::string(event::kTime)};
-    }
+    if (facets != nullptr && facets->fields.empty() &&
+        !(facets->condition && fields_of(*facets->condition).may_read(event::kRaw)))
+      return facets->has_templates ? message_fields({}) : std::vector{std::string(event::kTime)};
     const auto* eval = spl2::arguments_of<spl2::EvalCommand>(planned.command);
     if (eval != nullptr && leaves_messages_alone(*eval)) continue;
     if (!is_filter(planned.command) || fields_before(planned.command, {}).may_read(event::kRaw))

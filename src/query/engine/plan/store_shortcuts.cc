@@ -87,8 +87,7 @@ TransformPtr key_step(const spl2::Command& command, std::int64_t now_ns) {
 std::optional<ScanLimit> with_key_steps(ScanLimit limit, const PlannedCommands& before,
                                         const FieldSet& keys, std::int64_t now_ns) {
   FieldSet read = keys;
-  FieldSet of_first;
-  of_first.add(limit.order.front().field);
+  FieldSet of_first = FieldSet::of({limit.order.front().field});
   for (std::size_t i = before.size(); i-- > 0;) {
     limit.steps.insert(limit.steps.begin(), key_step(before[i].command, now_ns));
     if (limit.steps.front() == nullptr) return std::nullopt;

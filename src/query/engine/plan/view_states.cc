@@ -75,8 +75,7 @@ Result<> check_whole_buckets(const ViewSchema& view, spl2::Command& command) {
 }
 
 Result<> check_whole_buckets(const ViewSchema& view, spl2::Pipeline& pipeline) {
-  FieldSet time;
-  time.add(event::kTime);
+  const FieldSet time = FieldSet::of({event::kTime});
   for (spl2::Command& command : pipeline.commands) {
     TRY(check_whole_buckets(view, command));
     // From here on, the times are the query's own.

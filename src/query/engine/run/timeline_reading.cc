@@ -146,8 +146,7 @@ std::string sampling_commands(const std::vector<Stratum>& strata, const std::str
 void skip_unused_fields(Reading& reading, std::span<const spl2::Command> before,
                         const std::vector<std::string>& message_fields, bool skips_ids) {
   FieldSet read;
-  FieldSet messages;
-  for (const std::string& name : message_fields) messages.add(name);
+  const FieldSet messages = FieldSet::of(message_fields);
   for (const spl2::Command& command : before) {
     const bool is_eval = std::holds_alternative<spl2::EvalCommand>(command.node);
     if (!is_filter(command) && !(is_eval && commutes(messages, command))) return;
