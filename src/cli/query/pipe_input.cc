@@ -19,6 +19,7 @@
 #include "platform/config/setting_keys.h"
 #include "platform/config/values.h"
 #include "platform/s3/bucket_reader.h"
+#include "query/engine/rows/batch_store.h"
 #include "query/files/line_source.h"
 #include "query/output/byte_sink.h"
 
@@ -27,14 +28,6 @@ namespace {
 
 constexpr std::string_view kMainIndex = "main";
 constexpr std::uint64_t kSmallBytes = 256 << 10;
-
-class EmptySource final : public query::Source {
- public:
-  Result<std::optional<event::EventBatch>> next() override {
-    return std::optional<event::EventBatch>();
-  }
-  Progress progress() const override { return {}; }
-};
 
 bool names_main(const spl2::SourceName& source) {
   if (!source.glob) return source.name == kMainIndex;
@@ -227,8 +220,7 @@ query::OpenSource open_pipe_input(PipeInput input) {
   return [input = std::move(input)](const std::vector<spl2::SourceName>& names,
                                     const query::ScanRequest& request,
                                     query::Execution& execution) -> Result<query::SourcePtr> {
-    if (!wants_input(names, execution.hints))
-      return query::SourcePtr(std::make_shared<EmptySource>());
+    if (!wants_input(names, execution.hints)) return query::empty_source();
     std::function<void(std::string)> tell_unread;
     if (input.unread != nullptr) tell_unread = std::bind_front(&UnreadInput::add, input.unread);
     return query::open_lines({.paths = input.paths,

@@ -148,10 +148,8 @@ std::vector<std::string> scan_measures(const ScanRequest& scan) {
     for (std::size_t at = 0; (at = literal.find('\n', at)) != std::string::npos;)
       literal.replace(at, 1, " or ");
   add("skips lines without", literals);
-  if (scan.from_ns != INT64_MIN)
-    add("from time", {event::text(event::ValueView::timestamp(scan.from_ns))});
-  if (scan.to_ns != INT64_MAX)
-    add("to time", {event::text(event::ValueView::timestamp(scan.to_ns))});
+  if (scan.from_ns != INT64_MIN) add("from time", {event::timestamp_text(scan.from_ns)});
+  if (scan.to_ns != INT64_MAX) add("to time", {event::timestamp_text(scan.to_ns)});
   std::vector<std::string> filters;
   for (const ScanFilter& filter : scan.filters) filters.push_back(filter.text);
   if (scan.whole_filters > 0) add("filters while reading", filters);

@@ -52,12 +52,6 @@ bool take_turn_soon(const Fetches& fetches) {
   return !is_late();
 }
 
-std::uint64_t bytes_in(std::span<const io::ByteRange> ranges) {
-  std::uint64_t bytes = 0;
-  for (const io::ByteRange& range : ranges) bytes += range.size;
-  return bytes;
-}
-
 }  // namespace
 
 struct ReadAhead::Task {

@@ -11,6 +11,7 @@
 #include "query/scan/key_pruning.h"
 #include "query/scan/segment_opener.h"
 #include "query/scan/summary_plan.h"
+#include "query/scan/unit_ranges.h"
 #include "storage/segment/summary/table.h"
 
 namespace lynxdb::scan {
@@ -27,12 +28,6 @@ struct SegmentProbe {
 
 double fraction_of(std::uint64_t part, std::uint64_t whole) {
   return whole == 0 ? 0 : std::min(1.0, static_cast<double>(part) / static_cast<double>(whole));
-}
-
-std::uint64_t size_of_ranges(const auto& ranges) {
-  std::uint64_t bytes = 0;
-  for (const auto& range : ranges) bytes += range.size;
-  return bytes;
 }
 
 // As if its events came at a steady pace.
@@ -56,8 +51,8 @@ Result<double> share_of_columns(const HeadPtr& head, std::vector<std::size_t> ro
   std::uint64_t wanted = 0;
   std::uint64_t all = 0;
   for (const std::size_t i : row_groups) {
-    wanted += size_of_ranges(reader->ranges(i, request.fields));
-    all += size_of_ranges(reader->ranges(i, head->footer().columns));
+    wanted += bytes_in(reader->ranges(i, request.fields));
+    all += bytes_in(reader->ranges(i, head->footer().columns));
   }
   return fraction_of(wanted, all);
 }
@@ -107,7 +102,7 @@ class SegmentProber {
     }
     const double rows = rows_in_range == 0 ? 1 : fraction_of(rows_left, rows_in_range);
     const double columns = TRY(share_of_columns(head, std::move(left), request_));
-    const double index = fraction_of(size_of_ranges(keys_.ranges(*head)), entry.size_bytes);
+    const double index = fraction_of(bytes_in(keys_.ranges(*head)), entry.size_bytes);
     SegmentProbe found{.share = std::min(1.0, index + rows * columns),
                        .is_older = head->is_complete()};
     if (rows <= kIndexRowsMax)

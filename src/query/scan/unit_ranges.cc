@@ -65,10 +65,6 @@ void add_label_fields(const Unit& unit, std::vector<std::string>& fields) {
   }
 }
 
-void append(std::vector<std::string>& fields, std::span<const std::string> more) {
-  fields.insert(fields.end(), more.begin(), more.end());
-}
-
 void add_attached_names(const Unit& unit, const UnitScan& scan, std::vector<std::string>& fields) {
   if (!names_attached_values(scan.request.fields) ||
       chunk_of(unit, event::kAttachedNames) == nullptr)
@@ -99,8 +95,8 @@ std::vector<std::string> row_fields(const Unit& unit, const UnitScan& scan, RowF
   }
   if (request.limit) {
     for (const query::ScanLimit::Key& key : request.limit->order)
-      append(fields, query::stored_fields_of(key.field));
-    append(fields, request.limit->step_fields);
+      fields.append_range(query::stored_fields_of(key.field));
+    fields.append_range(request.limit->step_fields);
   }
   if (request.limit || !request.any_order) {
     fields.emplace_back(event::kTime);
@@ -181,20 +177,21 @@ bool picks_rows(const Unit& unit, const query::ScanRequest& request) {
 
 std::vector<io::ByteRange> column_ranges(const Unit& unit, const UnitScan& scan) {
   std::vector<std::string> fields = deciding_fields(unit, scan);
-  for (const query::ScanFilter& filter : scan.request.filters) append(fields, filter.fields);
+  for (const query::ScanFilter& filter : scan.request.filters) fields.append_range(filter.fields);
   add_attached_names(unit, scan, fields);
-  append(fields, row_fields(unit, scan, RowFields::kOutput));
+  fields.append_range(row_fields(unit, scan, RowFields::kOutput));
   return stored_ranges(unit, std::move(fields), /*only_heads=*/false);
 }
 
 std::vector<io::ByteRange> first_ranges(const Unit& unit, const UnitScan& scan) {
   std::vector<std::string> fields = deciding_fields(unit, scan);
-  if (scan.request.filters.empty()) append(fields, row_fields(unit, scan, RowFields::kRanking));
+  if (scan.request.filters.empty())
+    fields.append_range(row_fields(unit, scan, RowFields::kRanking));
   // A later filter, or a later part of one, may find no rows left. Statistics have already tested
   // the columns that have one value.
   for (const query::ScanFilter* filter : filters_by_cost(scan.request)) {
     if (filter->condition != nullptr && !filter->condition->parts.empty()) break;
-    append(fields, filter->fields);
+    fields.append_range(filter->fields);
     const auto varies = [&](const std::string& field) {
       const segment::ColumnChunk* chunk = chunk_of(unit, field);
       return chunk != nullptr && chunk->distinct != 1;
@@ -238,8 +235,7 @@ Result<> try_fields(const Unit& unit, const UnitScan& scan, const query::RowMask
       const auto times = reader->read_in_order(std::vector{std::string(event::kTime)}, rows);
       if (!times) tried = times.error();
     }
-    std::ranges::copy(stored_ranges(unit, std::move(fields), /*only_heads=*/false),
-                      std::back_inserter(wanted));
+    wanted.append_range(stored_ranges(unit, std::move(fields), /*only_heads=*/false));
     return tried;
   }
   // Ranks are read after the other fields, which would take rounds of their own.

@@ -44,4 +44,10 @@ enum class RowFields : std::uint8_t {
 Result<> try_fields(const Unit& unit, const UnitScan& scan, const query::RowMask& rows,
                     RowFields which, std::vector<io::ByteRange>& wanted);
 
+std::uint64_t bytes_in(const auto& ranges) {
+  std::uint64_t bytes = 0;
+  for (const auto& range : ranges) bytes += range.size;
+  return bytes;
+}
+
 }  // namespace lynxdb::scan

@@ -10,12 +10,6 @@ namespace {
 constexpr std::size_t kLineBytesMax = 160;
 constexpr std::size_t kBytesBefore = 60;
 
-// Columns on a terminal, one per character.
-std::size_t columns(std::string_view text) {
-  return text.size() -
-         static_cast<std::size_t>(std::count_if(text.begin(), text.end(), base::is_continuation));
-}
-
 struct Excerpt {
   std::string_view line;
   std::size_t start = 0;  // Offset of `line` in the query.
@@ -50,8 +44,8 @@ std::string render_error(std::string_view query, const ParseError& error) {
   const std::string_view marked = excerpt.line.substr(column, error.span.length);
   std::string result = "parse error: " + printable(error.message);
   result += "\n  " + printable(excerpt.line) + "\n  ";
-  result.append(columns(excerpt.line.substr(0, column)), ' ');
-  result.append(std::max<std::size_t>(columns(marked), 1), '^');
+  result.append(base::count_characters(excerpt.line.substr(0, column)), ' ');
+  result.append(std::max<std::size_t>(base::count_characters(marked), 1), '^');
   if (!error.suggestion.empty()) result += "\ndid you mean: " + printable(error.suggestion);
   return result;
 }

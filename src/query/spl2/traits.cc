@@ -14,11 +14,6 @@
 namespace lynxdb::spl2 {
 namespace {
 
-bool has_assertion(const Expr& expr) {
-  return (expr.kind == ExprKind::kCall && expr.name == "assert") ||
-         std::ranges::any_of(expr.args, [](const ExprPtr& arg) { return has_assertion(*arg); });
-}
-
 // What `commands` promise together, and at most `all`.
 Traits weakest_traits(Traits all, const std::vector<Command>& commands) {
   for (const Command& command : commands) {
@@ -37,7 +32,7 @@ struct DeclaredTraits : UsualTraits {
   // The planner moves filters and may apply them twice, which would change a random sample, and
   // the rows that an assertion sees.
   Traits operator()(const WhereCommand& where) const {
-    const bool must_stay = is_random(*where.expr) || has_assertion(*where.expr);
+    const bool must_stay = is_random(*where.expr) || has_call(*where.expr, "assert");
     return must_stay ? Traits{kOneRow, kAny, kKept, kEvents, kNone} : kFilter;
   }
   Traits operator()(const RegexCommand& /*unused*/) const { return kFilter; }

@@ -19,6 +19,7 @@
 #include "query/engine/logql/translate.h"
 #include "query/engine/plan/rewrite.h"
 #include "query/engine/rows/row_spool.h"
+#include "query/engine/run/onset_window.h"
 #include "query/execution/allocation_meter.h"
 #include "query/execution/budget_error.h"
 #include "query/spl2/parser.h"
@@ -191,13 +192,10 @@ class ReplaySearch {
         TRY(candidates({times.front().first_ns, times.back().last_ns},
                        R"(| stats min(_time) AS a, max(_time) AS b by time_bucket(_time, "1m"))"));
     reading.only_unflushed = true;
-    const OperatorPtr rows = TRY(scan_.open(reading));
-    const std::vector<std::string> names{"a", "b"};
-    while (const std::optional<event::EventBatch> batch = TRY(rows->next())) {
-      const std::vector<event::ColumnPtr> ends = resolve_fields(*batch, names);
-      for (std::size_t row = 0; row < batch->rows(); ++row)
-        possible.unchecked.push_back({ends[0]->view(row).as_int(), ends[1]->view(row).as_int()});
-    }
+    TRY(for_each_read_row(scan_, reading, [&](const event::EventBatch& batch, std::size_t row) {
+      possible.unchecked.push_back({batch.cell("a", row).as_int(), batch.cell("b", row).as_int()});
+      return Result<>();
+    }));
     event::join_ranges(possible.marked);
     event::join_ranges(possible.unchecked);
     return possible;

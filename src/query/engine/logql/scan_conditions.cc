@@ -29,19 +29,9 @@ namespace lynxdb::query {
 namespace {
 
 using Join = RowCondition::Join;
-using RowTest = std::function<void(const event::EventBatch&, RowMask&)>;
 
-class FunctionMatcher final : public SearchMatcher {
- public:
-  explicit FunctionMatcher(RowTest test) : test_(std::move(test)) {}
-  void filter(const event::EventBatch& batch, RowMask& mask) const override { test_(batch, mask); }
-
- private:
-  const RowTest test_;
-};
-
-RowCondition tested_by(std::vector<std::string> fields, RowTest test) {
-  return {.test = std::make_shared<FunctionMatcher>(std::move(test)), .fields = std::move(fields)};
+RowCondition tested_by(std::vector<std::string> fields, auto test) {
+  return {.test = matcher_of(std::move(test)), .fields = std::move(fields)};
 }
 
 RowCondition joined(Join join, std::vector<RowCondition> parts) {

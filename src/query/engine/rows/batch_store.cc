@@ -128,12 +128,6 @@ class ConcatSource final : public Source {
   std::uint64_t end_ GUARDED_BY(mutex_) = 0;  // Behind the highest number handed out.
 };
 
-class EmptySource final : public Source {
- public:
-  Result<std::optional<EventBatch>> next() override { return std::optional<EventBatch>(); }
-  Progress progress() const override { return {}; }
-};
-
 }  // namespace
 
 SourcePtr concat_sources(std::vector<SourcePtr> sources) {
@@ -141,6 +135,6 @@ SourcePtr concat_sources(std::vector<SourcePtr> sources) {
   return std::make_shared<ConcatSource>(std::move(sources));
 }
 
-SourcePtr empty_source() { return std::make_shared<EmptySource>(); }
+SourcePtr empty_source() { return concat_sources({}); }
 
 }  // namespace lynxdb::query

@@ -75,11 +75,7 @@ Result<> for_each_read_row(const Rereading& parts, const Reading& reading, const
   return {};
 }
 
-std::string time_literal(std::int64_t ns) {
-  std::string text = "\"";
-  event::append_timestamp(ns, text);
-  return text + '"';
-}
+std::string time_literal(std::int64_t ns) { return '"' + event::timestamp_text(ns) + '"'; }
 
 Result<std::optional<OnsetWindow>> find_onset_window(const spl2::FacetsCommand& command,
                                                      const Rereading& parts) {

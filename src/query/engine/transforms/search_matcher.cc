@@ -69,8 +69,7 @@ SearchMatcherPtr presence_matcher(const std::string& field) {
 }
 
 bool matches_anything(const spl2::SearchPattern& pattern) {
-  return pattern.has_wildcard() && std::all_of(pattern.pieces.begin(), pattern.pieces.end(),
-                                               [](const auto& piece) { return piece.empty(); });
+  return pattern.has_wildcard() && std::ranges::all_of(pattern.pieces, &std::string::empty);
 }
 
 SearchMatcherPtr compare_matcher(const spl2::SearchExpr& expr, std::int64_t now_ns) {

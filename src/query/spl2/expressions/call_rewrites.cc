@@ -218,9 +218,10 @@ ExprPtr finish_call(Context& context, Expr call, std::size_t start) {
   return std::make_shared<const Expr>(std::move(named));
 }
 
-bool is_random(const Expr& expr) {
-  return (expr.kind == ExprKind::kCall && expr.name == "random") ||
-         std::ranges::any_of(expr.args, [](const ExprPtr& arg) { return is_random(*arg); });
+bool has_call(const Expr& expr, std::string_view function) {
+  return (expr.kind == ExprKind::kCall && expr.name == function) ||
+         std::ranges::any_of(expr.args,
+                             [&](const ExprPtr& arg) { return has_call(*arg, function); });
 }
 
 }  // namespace lynxdb::spl2

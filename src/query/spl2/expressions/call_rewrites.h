@@ -16,8 +16,9 @@ ExprPtr finish_call(Context& context, Expr call, std::size_t start);
 // The condition of searchmatch(), which is never null. `text` is a literal.
 ExprPtr search_as_condition(Context& context, const Expr& text, std::size_t start);
 
+bool has_call(const Expr& expr, std::string_view function);  // At any depth.
 // Whether it may give another value each time it is evaluated.
-bool is_random(const Expr& expr);
+inline bool is_random(const Expr& expr) { return has_call(expr, "random"); }
 
 // Builds the nodes of a rewritten call. After a failure, all results are null.
 class CallBuilder {

@@ -6,6 +6,7 @@
 
 #include "data/event/event_batch.h"
 #include "data/event/time/time_expression.h"
+#include "platform/base/ascii.h"
 #include "platform/base/ip_address.h"
 #include "query/spl2/printing/name_printer.h"
 #include "query/spl2/syntax/measures.h"
@@ -13,10 +14,6 @@
 
 namespace lynxdb::spl2 {
 namespace {
-
-bool is_letter_at(std::string_view text, std::size_t i) {
-  return i < text.size() && (text[i] | 0x20) >= 'a' && (text[i] | 0x20) <= 'z';
-}
 
 // Not `10.0.*`, `com.example.*` and `C:\data`.
 bool looks_like_regex(std::string_view text) {
@@ -77,7 +74,7 @@ void hint_at_units(Context& context, const std::string& field, Op op, std::strin
 
 void hint_at_word(Context& context, const SearchPattern& word, Span span) {
   const std::string& text = word.text;
-  const bool is_bare = !word.quoted && is_letter_at(text, 1);
+  const bool is_bare = !word.quoted && text.size() > 1 && base::is_alpha(text[1]);
   if (is_bare && (text[0] == '-' || text[0] == '!'))
     context.hint(
         span, fmt::format("'{}' is searched for literally; to exclude events, write NOT {}", text,

@@ -41,6 +41,10 @@ std::string field_text(const FieldName& field) {
   return field.glob ? glob_text(field.name) : list_name(field.name);
 }
 
+std::string by_text(const std::vector<std::string>& by) {
+  return by.empty() ? "" : " by " + join_names(by);
+}
+
 std::string text(const SearchCommand& c) { return "search " + to_text(*c.expr); }
 std::string text(const WhereCommand& c) { return "where " + to_text(*c.expr); }
 std::string text(const HeadCommand& c) { return fmt::format("head {}", c.count); }
@@ -145,9 +149,8 @@ std::string text(const BinCommand& c) {
 }
 
 std::string text(const TopCommand& c) {
-  std::string result =
-      fmt::format("{} {} {}", c.rare ? "rare" : "top", c.limit, list_name(c.field));
-  return c.by.empty() ? result : result + " by " + join_names(c.by);
+  return fmt::format("{} {} {}{}", c.rare ? "rare" : "top", c.limit, list_name(c.field),
+                     by_text(c.by));
 }
 
 std::string text(const RexCommand& c) {
@@ -181,10 +184,6 @@ std::string text(const MultisearchCommand& c) {
   std::string result = "multisearch";
   for (const PipelinePtr& sub : c.subs) result += " " + subsearch_text(sub);
   return result;
-}
-
-std::string by_text(const std::vector<std::string>& by) {
-  return by.empty() ? "" : " by " + join_names(by);
 }
 
 std::string text(const DescriptorCommand& c) { return c.descriptor->text(); }
