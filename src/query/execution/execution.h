@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstdint>
 #include <mutex>
+#include <numeric>
 #include <optional>
 #include <set>
 #include <string>
@@ -87,5 +88,12 @@ struct Execution {
 
 inline constexpr std::size_t kBatchRows =
     4096;  // Rows per batch that operators aim at when they build output.
+
+// The numbers of `count` rows or groups, from `first` on.
+inline std::vector<std::uint32_t> row_numbers(std::size_t count, std::size_t first = 0) {
+  std::vector<std::uint32_t> numbers(count);
+  std::iota(numbers.begin(), numbers.end(), static_cast<std::uint32_t>(first));
+  return numbers;
+}
 
 }  // namespace lynxdb::query

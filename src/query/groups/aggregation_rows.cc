@@ -1,7 +1,6 @@
 // Merged groups as rows, ascending by key; only the first ones where no others are used.
 #include <algorithm>
 #include <cstdint>
-#include <numeric>
 #include <optional>
 #include <span>
 #include <vector>
@@ -225,8 +224,7 @@ class UnsortedRows final : public Operator {
     for (; partition_ < groups_->partitions(); begin_ = 0, groups_->drop(partition_++)) {
       const GroupSet& groups = *TRY(groups_->load_once(partition_));
       if (begin_ == groups.size()) continue;
-      std::vector<std::uint32_t> some(std::min(kBatchRows, groups.size() - begin_));
-      std::iota(some.begin(), some.end(), static_cast<std::uint32_t>(begin_));
+      const auto some = row_numbers(std::min(kBatchRows, groups.size() - begin_), begin_);
       begin_ += some.size();
       const ExpressionMemory scope(groups_->execution());  // For interrupted().
       EventBatch batch = groups.rows(some, groups_->execution().hints);

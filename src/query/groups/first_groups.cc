@@ -1,7 +1,6 @@
 #include "query/groups/first_groups.h"
 
 #include <algorithm>
-#include <numeric>
 #include <optional>
 
 #include "platform/base/shortcuts.h"
@@ -15,12 +14,6 @@ namespace {
 
 // With fewer groups, running the steps twice costs more than it saves.
 constexpr std::size_t kSteppedGroupsMin = 256;
-
-std::vector<std::uint32_t> all_groups(const GroupSet& groups) {
-  std::vector<std::uint32_t> all(groups.size());
-  std::iota(all.begin(), all.end(), 0U);
-  return all;
-}
 
 // Column by column, groups are found to be among the first, or not, or to stand level.
 class FirstChoice {
@@ -166,15 +159,15 @@ bool decide_by_steps(const PassingGroups& passing, std::size_t key, const FirstR
 
 std::vector<std::uint32_t> first_groups(const GroupSet& groups, Execution& execution) {
   const std::optional<FirstRows>& first = groups.spec().first_rows;
-  if (!first) return all_groups(groups);
+  if (!first) return row_numbers(groups.size());
   if (first->count == 0) return {};
   std::optional<PassingGroups> passing;
   if (!first->steps.empty()) {
     if (groups.size() >= base::threshold_of(base::Shortcut::kFirstGroups, kSteppedGroupsMin))
       passing = passing_groups(groups, *first, execution);
-    if (!passing) return all_groups(groups);
+    if (!passing) return row_numbers(groups.size());
   }
-  FirstChoice choice(passing ? passing->groups : all_groups(groups), first->count);
+  FirstChoice choice(passing ? passing->groups : row_numbers(groups.size()), first->count);
   bool is_known = true;
   for (std::size_t i = 0; i < first->order.size() && is_known && !choice.is_decided(); ++i)
     is_known = passing ? decide_by_steps(*passing, i, first->order[i], choice)

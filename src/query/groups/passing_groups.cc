@@ -1,7 +1,6 @@
 #include "query/groups/passing_groups.h"
 
 #include <algorithm>
-#include <numeric>
 #include <utility>
 
 #include "query/execution/expression_memory.h"
@@ -33,8 +32,7 @@ std::optional<PassingGroups> passing_groups(const GroupSet& groups, const FirstR
   PassingGroups passing;
   std::vector<std::vector<event::ColumnPtr>> order(first.order.size());
   for (std::size_t begin = 0; begin < groups.size(); begin += kBatchRows) {
-    std::vector<std::uint32_t> some(std::min(kBatchRows, groups.size() - begin));
-    std::iota(some.begin(), some.end(), static_cast<std::uint32_t>(begin));
+    auto some = row_numbers(std::min(kBatchRows, groups.size() - begin), begin);
     ExpressionMemory made(execution);
     Hints unused;
     event::EventBatch rows = groups.rows(some, unused, &first.step_columns);

@@ -1,7 +1,6 @@
 #include "query/scan/best_rows.h"
 
 #include <algorithm>
-#include <numeric>
 #include <utility>
 
 #include "platform/base/stop_scope.h"
@@ -228,8 +227,7 @@ std::vector<std::uint32_t> most_promising_first(std::span<const Unit> units,
   const query::ScanLimit::Key& key = limit.order.front();
   std::vector<event::Value> best;
   for (const Unit& unit : units) best.push_back(best_value(unit, limit));
-  std::vector<std::uint32_t> order(units.size());
-  std::iota(order.begin(), order.end(), 0U);
+  std::vector<std::uint32_t> order = query::row_numbers(units.size());
   std::ranges::sort(order, [&](std::uint32_t a, std::uint32_t b) {
     if (best[a].is_null() != best[b].is_null()) return best[a].is_null();
     const int sign = event::sort_compare(best[a], best[b]);

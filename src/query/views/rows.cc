@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <numeric>
 
+#include "query/execution/execution.h"
 #include "query/groups/keys/overflow_escape.h"
 
 namespace lynxdb::views {
@@ -96,8 +97,7 @@ Rows interleave(std::vector<Rows> batches) {
   Rows all = batches.size() == 1 ? batches.front() : event::concat(batches);
   const auto times = bucket_times(all);
   if (std::ranges::is_sorted(times, std::greater())) return all;
-  std::vector<std::uint32_t> order(all.rows());
-  std::iota(order.begin(), order.end(), 0U);
+  std::vector<std::uint32_t> order = query::row_numbers(all.rows());
   std::ranges::sort(order, [&](std::uint32_t a, std::uint32_t b) {
     return times[a] != times[b] ? times[a] > times[b] : a < b;
   });

@@ -1,7 +1,6 @@
 #include "query/views/view_groups.h"
 
 #include <algorithm>
-#include <numeric>
 #include <utility>
 
 #include "query/execution/budget_error.h"
@@ -73,8 +72,7 @@ Result<> ViewGroups::settle() {
 void ViewGroups::limit_groups() {
   limited_size_ = groups_.size();
   if (groups_.size() <= grouping_.groups_max || grouping_.layout.keys.empty()) return;
-  std::vector<std::uint32_t> targets(groups_.size());
-  std::iota(targets.begin(), targets.end(), 0U);
+  std::vector<std::uint32_t> targets = query::row_numbers(groups_.size());
   std::vector<event::ColumnPtr> keys;
   for (std::size_t key = 0; key < spec_->keys.size(); ++key)
     keys.push_back(groups_.table().key_column(key, targets));

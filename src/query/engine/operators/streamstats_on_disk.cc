@@ -1,7 +1,6 @@
 #include "query/engine/operators/streamstats_on_disk.h"
 
 #include <algorithm>
-#include <numeric>
 #include <utility>
 
 #include "query/engine/rows/ordinal.h"
@@ -85,8 +84,7 @@ Result<> StreamstatsOnDisk::Parts::add_groups(const StreamGroups& loaded, std::s
     return {};
   };
   for (std::size_t begin = 0; begin < loaded.size(); begin += kBatchRows) {
-    std::vector<std::uint32_t> some(std::min(kBatchRows, loaded.size() - begin));
-    std::iota(some.begin(), some.end(), static_cast<std::uint32_t>(begin));
+    const auto some = row_numbers(std::min(kBatchRows, loaded.size() - begin), begin);
     std::vector<ColumnPtr> columns;
     for (std::size_t k = 0; k < keys; ++k) columns.push_back(loaded.table().key_column(k, some));
     RowKeys encoded;
@@ -104,9 +102,7 @@ Result<> StreamstatsOnDisk::Parts::add_groups(const StreamGroups& loaded, std::s
 Result<> StreamstatsOnDisk::Parts::add_entries(const EventBatch& batch, std::size_t keys) {
   RowKeys encoded;
   encoded.encode(keys_of(batch, keys), batch.rows());
-  std::vector<std::uint32_t> all(batch.rows());
-  std::iota(all.begin(), all.end(), 0U);
-  return entries.add(batch, encoded, all);
+  return entries.add(batch, encoded, row_numbers(batch.rows()));
 }
 
 Result<> StreamstatsOnDisk::Parts::finish() {

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <atomic>
-#include <numeric>
 #include <utility>
 
 #include "query/execution/interrupted.h"
@@ -58,8 +57,7 @@ class FirstOfKeys final : public Transform {
 
  private:
   Result<std::vector<std::uint32_t>> in_order(const event::EventBatch& batch) const {
-    std::vector<std::uint32_t> rows(batch.rows());
-    std::iota(rows.begin(), rows.end(), 0U);
+    std::vector<std::uint32_t> rows = row_numbers(batch.rows());
     if (order_.empty()) return rows;
     if (!reverses_ties_) return SortKeys(batch, order_).sorted_rows(current_cancellation());
     std::ranges::reverse(rows);

@@ -1,11 +1,11 @@
 #include "query/groups/aggregates/aggregate.h"
 
 #include <array>
-#include <numeric>
 #include <string_view>
 #include <vector>
 
 #include "platform/base/check.h"
+#include "query/execution/execution.h"
 #include "query/execution/interrupted.h"
 #include "query/groups/aggregates/makers.h"
 #include "query/groups/aggregates/stored_states.h"
@@ -111,9 +111,7 @@ event::ColumnPtr AggregateStates::finish_lists(std::span<const std::uint32_t> gr
 }
 
 event::ColumnPtr AggregateStates::finish(Hints& hints) const {
-  std::vector<std::uint32_t> all(groups());
-  std::iota(all.begin(), all.end(), 0U);
-  return finish(all, hints);
+  return finish(row_numbers(groups()), hints);
 }
 
 bool can_share_states(const spl2::Aggregate& a, const spl2::Aggregate& b) {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "query/execution/event_names.h"
+#include "query/execution/execution.h"
 #include "query/execution/interrupted.h"
 #include "query/execution/interruptible_sort.h"
 #include "query/groups/keys/group_table.h"
@@ -93,9 +94,7 @@ std::vector<std::uint32_t> GroupTable::ranks(std::size_t key, bool by_text,
 }
 
 std::vector<std::uint32_t> GroupTable::sorted(std::size_t keys_by_text) const {
-  std::vector<std::uint32_t> groups(size_);
-  std::iota(groups.begin(), groups.end(), 0U);
-  return sorted(std::move(groups), keys_by_text);
+  return sorted(row_numbers(size_), keys_by_text);
 }
 
 std::vector<std::uint32_t> GroupTable::sorted(std::vector<std::uint32_t> groups,
