@@ -19,6 +19,10 @@
 
 namespace lynxdb::query {
 
+// What expressions make of a batch is taken from the query's memory; see ExpressionMemory.
+Result<event::EventBatch> apply_within(const std::vector<TransformPtr>& transforms,
+                                       event::EventBatch batch, Execution& execution,
+                                       std::size_t bytes_before = 0);
 OperatorPtr make_transform_operator(OperatorPtr input, std::vector<TransformPtr> transforms,
                                     Execution& execution);
 OperatorPtr make_head(OperatorPtr input, std::uint64_t count);  // Stops pulling when it has enough.

@@ -26,7 +26,9 @@ class TransformOperator final : public Operator {
         rest_ = *std::move(batch);
         row_bytes_ = rest_.memory_bytes() / rest_.rows() + 1;
       }
-      made_.put(TRY(apply(next_piece())));
+      event::EventBatch rows = next_piece();
+      const std::size_t bytes = rows.rows() * row_bytes_;
+      made_.put(TRY(apply_within(transforms_, std::move(rows), execution_, bytes)));
     }
   }
 
@@ -42,16 +44,6 @@ class TransformOperator final : public Operator {
     return piece;
   }
 
-  Result<event::EventBatch> apply(event::EventBatch rows) {
-    ExpressionMemory memory(execution_, rows.rows() * row_bytes_);
-    for (const TransformPtr& transform : transforms_) {
-      if (rows.rows() == 0) break;
-      rows = TRY(transform->apply(std::move(rows)));
-      TRY(memory.check(transform->command()));
-    }
-    return rows;
-  }
-
   OperatorPtr input_;
   std::vector<TransformPtr> transforms_;
   Execution& execution_;
@@ -62,6 +54,18 @@ class TransformOperator final : public Operator {
 };
 
 }  // namespace
+
+Result<event::EventBatch> apply_within(const std::vector<TransformPtr>& transforms,
+                                       event::EventBatch batch, Execution& execution,
+                                       std::size_t bytes_before) {
+  ExpressionMemory memory(execution, bytes_before);
+  for (const TransformPtr& transform : transforms) {
+    if (batch.rows() == 0) break;
+    batch = TRY(transform->apply(std::move(batch)));
+    TRY(memory.check(transform->command()));
+  }
+  return batch;
+}
 
 OperatorPtr make_transform_operator(OperatorPtr input, std::vector<TransformPtr> transforms,
                                     Execution& execution) {

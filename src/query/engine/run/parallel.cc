@@ -7,27 +7,15 @@
 
 #include "platform/base/mutex.h"
 #include "platform/base/signal_stack.h"
+#include "query/engine/operators/operators.h"
 #include "query/engine/rows/from_function.h"
 #include "query/engine/rows/pieces.h"
 #include "query/execution/allocation_meter.h"
 #include "query/execution/cpu_turns.h"
-#include "query/execution/expression_memory.h"
 #include "query/execution/scan_memory.h"
 
 namespace lynxdb::query {
 namespace {
-
-// What expressions make of a batch is taken from the query's memory.
-Result<EventBatch> apply_within(const std::vector<TransformPtr>& transforms, EventBatch batch,
-                                Execution& execution) {
-  ExpressionMemory memory(execution);
-  for (const TransformPtr& transform : transforms) {
-    if (batch.rows() == 0) break;
-    batch = TRY(transform->apply(std::move(batch)));
-    TRY(memory.check(transform->command()));
-  }
-  return batch;
-}
 
 // One worker's step: the next batch behind the transforms (maybe empty), nullopt at the end.
 Result<std::optional<EventBatch>> next_transformed(Source& source,
