@@ -1,12 +1,14 @@
 """A command gives what it can read. If that is not everything, it says why and exits with 1."""
 
 import gzip
+import http.server
 import io
 import json
 import lzma
 import os
 import random
 import subprocess
+import threading
 import zipfile
 
 import pytest
@@ -157,6 +159,68 @@ def test_a_follower_keeps_wide_lines_among_multiline_events_and_many_rejections(
     code, said = follow_until(client, server, "all lines", lambda: server.count("*") == 321)
     assert code == 0, said
     assert server.query("f0=0 | stats count, dc(line) as lines") == [{"count": 120, "lines": 120}]
+
+
+def goes_on_after(events, client, server):
+    """Adds a file once that many events are stored. When it arrives, the follower has read all earlier answers."""
+    later = client.home / "logs/later.log"
+    if server.count("*") == events and not later.exists():
+        later.write_text("later\n")
+    return server.count("*") == events + 1
+
+
+@pytest.mark.deployment(settings={"retention": 0, "ingest.max_fields_per_event": 20})
+def test_a_follower_keeps_the_rest_of_a_wide_event_that_is_split_when_sent_alone(client, server):
+    head = "web1 2026-01-15 10:00:00 "
+    wide = head + " ".join(f"f{n}={n}" for n in range(25))
+    client.write({"a.log": f"{head}one\n{wide}\nand so on\n{head}two\n".encode()}, "logs")
+
+    code, said = follow_until(client, server, "a later file", lambda: goes_on_after(3, client, server))
+    assert code == 1 and "1 line is too long for the server" in said, said
+    server.restart({"ingest.max_fields_per_event": 100})
+    code, said = follow_until(client, server, "the wide line", lambda: server.count("f0=0") == 1)
+    assert code == 0 and server.count("*") == 5, said
+
+
+class ServerThatReturnsNoEvents(http.server.ThreadingHTTPServer):
+    """Passes requests on, but ignores X-LynxDB-Return-Oversized as release 0.11 does."""
+
+    def __init__(self, server):
+        class Handler(http.server.BaseHTTPRequestHandler):
+            def do_POST(self):
+                body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+                headers = {name: value for name, value in self.headers.items()
+                           if name not in ("X-LynxDB-Return-Oversized", "Accept-Encoding")}
+                status, answer = server.request(self.command, self.path, body, headers)
+                self.send_response(status)
+                self.send_header("Content-Length", str(len(answer)))
+                self.end_headers()
+                self.wfile.write(answer)
+
+            do_GET = do_POST
+
+        super().__init__(("127.0.0.1", 0), Handler)
+        threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
+
+    def address(self):
+        return self.server_address
+
+    def __exit__(self, *_):
+        self.shutdown()
+        self.server_close()
+
+
+@pytest.mark.deployment(settings={"retention": 0, "ingest.max_line_bytes": "4kb"})
+def test_a_follower_keeps_long_lines_that_the_server_does_not_return(client, server):
+    text = "".join(json.dumps({"text": "x" * size}) + "\n" for size in (10, 5000, 20))
+    client.write({"a.log": text.encode()}, "logs")
+
+    with ServerThatReturnsNoEvents(server) as old:
+        code, said = follow_until(client, old, "a later file", lambda: goes_on_after(2, client, server))
+    assert code == 1 and "1 line is too long for the server" in said and "0 rejected" in said, said
+    server.restart({"ingest.max_line_bytes": "8kb"})
+    code, said = follow_until(client, server, "all lines", lambda: server.count("*") == 4)
+    assert code == 0, said
 
 
 @KEEP_ALL

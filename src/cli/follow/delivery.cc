@@ -3,12 +3,15 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <charconv>
 #include <numeric>
 #include <tuple>
 #include <utility>
 #include <vector>
 
 #include "data/event/parse/event_starts.h"
+#include "data/input/nul_runs.h"
+#include "platform/base/text.h"
 #include "platform/client/retry.h"
 #include "platform/client/server_error.h"
 #include "query/output/number_text.h"
@@ -28,6 +31,24 @@ std::size_t middle_of_batch(std::string_view text, bool is_level_10) {
     return start;
   return end < text.size() || text.size() < 2 ? end % text.size()
                                               : text.rfind('\n', text.size() - 2) + 1;
+}
+
+// A server of release 0.11 returns no events, but its message gives the limit on a line.
+std::vector<std::string> lines_over_limit(std::string_view text, const BatchSender::Outcome& sent) {
+  constexpr std::string_view kWords = "the event is longer than ";
+  std::size_t bytes_max = 0;
+  for (const BatchSender::RefusedLine& refused : sent.lines)
+    if (const std::string& why = refused.message; why.starts_with(kWords))
+      std::from_chars(why.data() + kWords.size(), why.data() + why.size(), bytes_max);
+  if (bytes_max == 0) return {};
+  // The server measures repaired lines. The first may be an array whose other elements are stored.
+  const std::string repaired = input::repaired_lines(text).value_or(std::string(text));
+  text = repaired;
+  if (sent.accepted > 0 && text.starts_with("[{")) base::take_line(text);
+  std::vector<std::string> lines;
+  while (!text.empty())
+    if (const auto line = base::take_line(text); line.size() > bytes_max) lines.emplace_back(line);
+  return lines;
 }
 
 }  // namespace
@@ -67,7 +88,10 @@ std::optional<FollowDelivery::Failure> FollowDelivery::attempt_part(const follow
   if (sent.is_committed) {
     Result<BatchSender::Outcome> outcome = sender_.send(lines, std::move(sent));
     if (!outcome.has_value()) return std::nullopt;
-    const std::vector<std::string>& too_long = outcome->oversized;
+    std::vector<std::string>& too_long = outcome->oversized;
+    if (too_long.empty()) too_long = lines_over_limit(text, *outcome);
+    // A kept event that is stored in part has used up its id, so the rest is kept under new ones.
+    if (outcome->accepted > 0) is_resending_ = false;
     for (std::size_t i = 0; i < too_long.size(); ++i)
       if (auto failure = keep_long_line(batch, fmt::format("{}-{}", id, i), too_long[i]))
         return failure;
@@ -94,7 +118,7 @@ std::optional<FollowDelivery::Failure> FollowDelivery::attempt_part(const follow
 std::optional<FollowDelivery::Failure> FollowDelivery::keep_long_line(const follow::Batch& batch,
                                                                       const std::string& id,
                                                                       std::string_view line) {
-  is_still_too_long_ = true;
+  is_still_too_long_ |= is_resending_;
   if (is_resending_) return std::nullopt;
   const Result<> kept = long_lines_.keep({.id = id,
                                           .source = batch.source,
