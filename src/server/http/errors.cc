@@ -12,7 +12,7 @@ Response error_response(const ApiError& error) {
   out.begin_object().name("error").begin_object();
   out.member("code", error.code).member("message", error.message);
   if (!error.suggestion.empty()) out.member("suggestion", error.suggestion);
-  if (!error.more.empty()) response.body += "," + error.more;
+  if (!error.more.empty()) response.body.append(",").append(error.more);
   out.end_object().end_object();
   response.body += '\n';
   if (error.status == 429 || error.status == 503)
