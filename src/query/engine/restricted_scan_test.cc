@@ -147,6 +147,15 @@ TEST(RestrictedScan, LetsARowInByOrderOnlyIfItsOwnCaseFitsToo) {
   for (const auto& [search, shown] : cases) EXPECT_EQ(shown_of(rows, search), shown) << search;
 }
 
+TEST(RestrictedScan, OrdersNumbersAsTextAndListsByAnyElement) {
+  const event::EventBatch rows =
+      testing::batch_of_json({R"({"n":"a","f":5})", R"({"n":"b","f":["dev","test"]})",
+                              R"({"n":"c","f":["Test"]})", R"({"n":"d"})"});
+  const std::pair<const char*, const char*> cases[] = {
+      {"f<prod", "ab"}, {"f>=prod", "b"}, {"NOT f<prod", "d"}, {"NOT f>=prod", "ad"}};
+  for (const auto& [search, shown] : cases) EXPECT_EQ(shown_of(rows, search), shown) << search;
+}
+
 // With a tenant that is attached, two that are parsed beside other attached fields, and one of a
 // document.
 event::EventBatch rows_of_tenants() {
