@@ -122,6 +122,17 @@ TEST_F(IngestTest, ReturnsEveryOversizedEventIfAsked) {
   EXPECT_THAT(alone.body, HasSubstr(list + "]"));
 }
 
+TEST_F(IngestTest, RefusesABodyThatWouldGrowTooMuchInTheResponse) {
+  config_.ingest.max_line_bytes = 1000;
+  config_.ingest.max_body_bytes = 100'000;
+  const std::string asks = "X-LynxDB-Return-Oversized: true\r\n";
+  const RawResponse refused = ingest("short\n" + std::string(40'000, '\1') + "\n", asks);
+  EXPECT_EQ(refused.status, 413);
+  EXPECT_THAT(refused.body, HasSubstr("too many control characters"));
+  EXPECT_EQ(store_.events(), 0U);
+  EXPECT_EQ(ingest("short\n" + std::string(90'000, 'x') + "\n", asks).status, 207);
+}
+
 TEST_F(IngestTest, UnpacksBodiesWithinTheLimit) {
   config_.ingest.max_body_bytes = 100'000;
   const std::string gz = "Content-Encoding: gzip\r\n";
