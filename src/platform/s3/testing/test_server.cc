@@ -54,6 +54,11 @@ void Connection::write(std::string_view bytes) const {
   }
 }
 
+void Connection::reset() const {
+  const linger now{.l_onoff = 1, .l_linger = 0};
+  ::setsockopt(descriptor_, SOL_SOCKET, SO_LINGER, &now, sizeof(now));
+}
+
 bool Connection::fill() {
   std::array<char, 65536> bytes{};
   const ssize_t got = ::recv(descriptor_, bytes.data(), bytes.size(), 0);
@@ -140,7 +145,17 @@ void TestServer::serve(int descriptor) {
     }
     if (!handler_(request, connection)) break;
   }
-  ::shutdown(descriptor, SHUT_RDWR);
+  // shutdown() would send an end where a reset was ordered: connecting to nothing does reset.
+  linger ordered{};
+  socklen_t size = sizeof(ordered);
+  ::getsockopt(descriptor, SOL_SOCKET, SO_LINGER, &ordered, &size);
+  if (ordered.l_onoff != 0) {
+    sockaddr nowhere{};
+    nowhere.sa_family = AF_UNSPEC;
+    (void)::connect(descriptor, &nowhere, sizeof(nowhere));
+  } else {
+    ::shutdown(descriptor, SHUT_RDWR);
+  }
 }
 
 }  // namespace lynxdb::s3::testing

@@ -36,6 +36,8 @@ class Connection {
   // An answer with Content-Length; `headers` are whole lines that end in \r\n.
   void answer(int status, std::string_view body, std::string_view headers = {});
   void write(std::string_view bytes) const;
+  // So that the client sees a reset, not an end.
+  void reset() const;
 
   // False at the end, or when the bytes are no request.
   bool read(Request& request);

@@ -30,8 +30,8 @@ namespace {
 
 using Join = RowCondition::Join;
 
-RowCondition tested_by(std::vector<std::string> fields, auto test) {
-  return {.test = matcher_of(std::move(test)), .fields = std::move(fields)};
+RowCondition tested_by(const std::vector<std::string>& fields, auto test) {
+  return {.test = matcher_of(std::move(test)), .fields = fields};
 }
 
 RowCondition joined(Join join, std::vector<RowCondition> parts) {
