@@ -70,6 +70,17 @@ TEST_F(LinesTest, AreRefusedOneByOneForEver) {
   EXPECT_EQ(ingester_.counters().failed_events, 3U);
 }
 
+TEST_F(LinesTest, ThatContinueARefusedLineHaveItsTime) {
+  const std::string tail = std::string(2000, 'x') + "\n";
+  const std::string trace = "java.lang.IllegalStateException: no\n\tat a.B.run(B.java:1)\n";
+  const LinesOutcome outcome = store("2026-01-15 10:01:00,000 ERROR " + tail + trace +
+                                     "2026-01-15 10:02:00,000 ERROR short\n\tat " + tail + trace +
+                                     "2026-01-15 10:03:00,000 ERROR " + tail + trace);
+  EXPECT_EQ(outcome.refused, 3U);
+  EXPECT_THAT(sink_.values("_time"), ElementsAre(HasSubstr("10:01:00"), HasSubstr("10:02:00"),
+                                                 HasSubstr("10:02:00"), HasSubstr("10:03:00")));
+}
+
 TEST_F(LinesTest, OfSeveralFilesKeepTheirSourcesAndAreStoredOnce) {
   const Origin origin{.batch_id = "b"};
   EXPECT_EQ(store("8 0 a b\none\ntwo\n5 0 c\ncaf\xe9\n", origin, {.format = "files"}).stored, 3U);

@@ -161,6 +161,7 @@ struct EventParser::Impl {
   std::string_view lines_of_array(std::string_view text);
   std::string_view without_carriage_returns(const EventStarts::Event& event);
   bool parse_one(std::string_view line, std::uint64_t number, ChunkReport& report);
+  void follow_time_of_refused(std::string_view line);
   void note_if_too_wide(std::string_view text, ChunkReport& report) {
     if (options.returns_oversized && line_parser.assembler().take_too_wide())
       report.oversized.emplace_back(text.substr(0, text.find_last_not_of("\r\n") + 1));
@@ -175,6 +176,7 @@ struct EventParser::Impl {
   const bool knows_layouts;
   LineParser line_parser;
   LayoutPath layout_path;
+  std::optional<TimeProbe> probe;    // Made for the first line that is too long.
   Candidates candidates;             // Kept for its memory.
   ChunkPlace place;                  // Of the chunk being parsed.
   Column::Owner array_lines;         // Kept while ParsedChunk::rest lies in them.
@@ -464,6 +466,15 @@ const char* EventParser::Impl::parse_next(const char* p, const char* end, bool t
   return next;
 }
 
+// The lines that continue a refused line take its time, although it has no row.
+void EventParser::Impl::follow_time_of_refused(std::string_view line) {
+  constexpr std::size_t kHeadBytes = 4096;
+  if (!probe) probe.emplace(options);
+  EventTimes& times = line_parser.assembler().times();
+  if (const auto ns = probe->last_time(line.substr(0, kHeadBytes), *place.traits, times.last_ns()))
+    times.follow(*ns);
+}
+
 // Whether the line was a JSON document.
 bool EventParser::Impl::parse_one(std::string_view line, std::uint64_t number,
                                   ChunkReport& report) {
@@ -472,6 +483,7 @@ bool EventParser::Impl::parse_one(std::string_view line, std::uint64_t number,
                      "the event is longer than " + std::to_string(bytes_max) +
                          " bytes; raise ingest.max_line_bytes");
     if (options.returns_oversized) report.oversized.emplace_back(line);
+    if (shares_times()) follow_time_of_refused(line);
     return false;
   }
   if (!may_match(line)) {
