@@ -17,7 +17,7 @@ void UnreadInput::add(std::string what) {
 bool UnreadInput::report(const Console& console) {
   const base::MutexLock lock(mutex_);
   for (const std::string& what : std::exchange(unreported_, {}))
-    console.error("part of the input was not read: " + what);
+    console.error("part of the input was left out: " + what);
   return has_any_;
 }
 

@@ -9,6 +9,7 @@ import os
 import random
 import subprocess
 import threading
+import time
 import zipfile
 
 import pytest
@@ -123,7 +124,7 @@ def test_a_follower_keeps_long_lines_until_the_server_takes_them(client, server)
     lines = [json.dumps({"text": "x" * size, "size": size}) for size in (10, 5000, 20, 5_000_000, 30)]
     client.write({"a.log": "\n".join(lines).encode() + b"\n"}, "logs")
     code, said = follow_until(client, server, "the short lines", lambda: server.count("*") == 3)
-    assert code == 1 and "2 lines are too long for the server" in said and "0 rejected" in said, said
+    assert code == 1 and "2 lines are over the server's limit" in said and "0 rejected" in said, said
     (client.home / "logs/a.log").unlink()
     server.restart({"ingest.max_line_bytes": "8mb", "ingest.max_body_size": "10mb"})
     code, said = follow_until(client, server, "all lines", lambda: server.count("*") == 5)
@@ -139,7 +140,7 @@ def test_a_follower_keeps_lines_with_too_many_fields_until_the_server_takes_them
     lines.insert(2, json.dumps({"event": "no setting lets it in, so it is not kept", "sourcetype": "s" * 5000}))
     client.write({"a.log": "\n\n".join(lines).encode() + b"\n"}, "logs")
     code, said = follow_until(client, server, "the narrow lines", lambda: server.count("*") == 3)
-    assert code == 1 and "2 lines are too long for the server" in said and "1 rejected" in said, said
+    assert code == 1 and "2 lines are over the server's limit" in said and "1 rejected" in said, said
     (client.home / "logs/a.log").unlink()
     server.restart({"ingest.max_fields_per_event": 100})
     code, said = follow_until(client, server, "all lines", lambda: server.count("*") == 5)
@@ -153,12 +154,43 @@ def test_a_follower_keeps_wide_lines_among_multiline_events_and_many_rejections(
     wide = "".join(json.dumps({"line": line, **{f"f{n}": n for n in range(25)}}) + "\n" for line in range(120))
     client.write({"a.log": (trace * 200 + wide + trace).encode()}, "logs")
     code, said = follow_until(client, server, "the traces", lambda: server.count("*") == 201)
-    assert code == 1 and "120 lines are too long for the server" in said and "0 rejected" in said, said
+    assert code == 1 and "120 lines are over the server's limit" in said and "0 rejected" in said, said
     (client.home / "logs/a.log").unlink()
     server.restart({"ingest.max_fields_per_event": 100})
     code, said = follow_until(client, server, "all lines", lambda: server.count("*") == 321)
     assert code == 0, said
     assert server.query("f0=0 | stats count, dc(line) as lines") == [{"count": 120, "lines": 120}]
+
+
+@pytest.mark.deployment(settings={"retention": 0, "ingest.max_line_bytes": "4kb", "ingest.max_fields_per_event": 20})
+def test_lines_that_are_still_rejected_do_not_delay_the_others(client, server):
+    wide = json.dumps({f"f{n}": n for n in range(25)}) + "\n"
+    long = json.dumps({"text": "x" * 5000}) + "\n"
+    client.write({"a.log": (wide * 18 + long * 6 + '{"n":1}\n').encode()}, "logs")
+    follow_until(client, server, "a later file", lambda: goes_on_after(1, client, server))
+    server.restart({"ingest.max_line_bytes": "8kb", "ingest.max_fields_per_event": 20})
+    began = time.monotonic()
+    code, said = follow_until(client, server, "the long lines", lambda: server.count("*") == 8)
+    assert time.monotonic() - began < 20
+    assert code == 1 and "lines are over the server's limit on size or fields" in said, said
+    assert "not read" not in said and "too long" not in said, said
+
+
+@pytest.mark.deployment(settings={"retention": 0})
+@pytest.mark.parametrize("way", ["follow", "ingest", "http"])
+def test_a_trace_has_the_time_of_its_rejected_first_line(client, server, way):
+    text = "".join(f"2026-01-15 10:0{n}:00,000 ERROR job failed {'x' * size}\n"
+                   f"java.lang.IllegalStateException: of n={n}\n\tat a.B.run(B.java:1)\n"
+                   for n, size in enumerate((1_200_000, 1, 1_200_000, 1, 1_200_000, 1_200_000, 1))).encode()
+    client.write({"a.log": text}, "logs")
+    if way == "follow":
+        follow_until(client, server, "the traces", lambda: server.count("*") == 7)
+    elif way == "ingest":
+        client.send(server.address(), "logs/a.log", code=1)
+    else:
+        server.request("POST", "/api/v1/ingest/raw", text)
+    assert server.query('| eval at=strftime(_time, "%H:%M") | sort n | table n, at') == [
+        {"n": n, "at": f"10:0{n}"} for n in range(7)]
 
 
 def goes_on_after(events, client, server):
@@ -176,7 +208,7 @@ def test_a_follower_keeps_the_rest_of_a_wide_event_that_is_split_when_sent_alone
     client.write({"a.log": f"{head}one\n{wide}\nand so on\n{head}two\n".encode()}, "logs")
 
     code, said = follow_until(client, server, "a later file", lambda: goes_on_after(3, client, server))
-    assert code == 1 and "1 line is too long for the server" in said, said
+    assert code == 1 and "1 line is over the server's limit" in said, said
     server.restart({"ingest.max_fields_per_event": 100})
     code, said = follow_until(client, server, "the wide line", lambda: server.count("f0=0") == 1)
     assert code == 0 and server.count("*") == 5, said
@@ -217,7 +249,7 @@ def test_a_follower_keeps_long_lines_that_the_server_does_not_return(client, ser
 
     with ServerThatReturnsNoEvents(server) as old:
         code, said = follow_until(client, old, "a later file", lambda: goes_on_after(2, client, server))
-    assert code == 1 and "1 line is too long for the server" in said and "0 rejected" in said, said
+    assert code == 1 and "1 line is over the server's limit" in said and "0 rejected" in said, said
     server.restart({"ingest.max_line_bytes": "8kb"})
     code, said = follow_until(client, server, "all lines", lambda: server.count("*") == 4)
     assert code == 0, said
@@ -227,4 +259,4 @@ def test_a_follower_keeps_long_lines_that_the_server_does_not_return(client, ser
 def test_a_follower_ends_with_1_while_a_file_is_damaged(client, server):
     client.write({"a.gz": gzip.compress(LINE)[:12], "b.log": LINE}, "logs")
     code, said = follow_until(client, server, "the other file", lambda: server.count("*") == 1)
-    assert code == 1 and "not read: cannot read" in said, said
+    assert code == 1 and "left out: cannot read" in said, said

@@ -143,23 +143,30 @@ std::optional<FollowDelivery::Failure> FollowDelivery::keep_long_line(const foll
 
 void FollowDelivery::resend_long_lines() {
   using namespace std::chrono_literals;
-  if (long_lines_.count() == 0 || std::chrono::steady_clock::now() < next_resend_) return;
-  const Result<follow::Batch> line = long_lines_.next();
-  if (!line) options_.warn(line.error().message);
-  is_resending_ = true;
-  is_still_too_long_ = false;
-  const bool is_settled = line && !attempt(*line) && !is_still_too_long_;
-  is_resending_ = false;
-  if (is_settled) long_lines_.remove(line->id);
-  resend_pause_ = is_settled ? 0s : std::clamp(2 * resend_pause_, 1s, 300s);
+  const auto began = std::chrono::steady_clock::now();
+  if (long_lines_.count() == 0 || began < next_resend_) return;
+  if (untried_ == 0) untried_ = long_lines_.count();
+  for (; untried_ > 0; --untried_) {
+    if (std::chrono::steady_clock::now() > began + 1s) return;  // New lines get their turn.
+    const Result<follow::Batch> line = long_lines_.next();
+    if (!line) options_.warn(line.error().message);
+    is_resending_ = true;
+    is_still_too_long_ = false;
+    const std::optional<Failure> failure = line ? attempt(*line) : std::nullopt;
+    is_resending_ = false;
+    if (line && !failure && !is_still_too_long_) long_lines_.remove(line->id);
+    // A server that is down or busy would fail the other lines too.
+    if (failure && (failure->status == 0 || failure->status >= 429)) untried_ = 1;
+  }
+  resend_pause_ = long_lines_.count() == 0 ? 0s : std::clamp(2 * resend_pause_, 1s, 300s);
   next_resend_ = std::chrono::steady_clock::now() + resend_pause_;
 }
 
 std::string FollowDelivery::long_lines_text() const {
   if (long_lines_.count() == 0) return "";
   return fmt::format(
-      "{} {} too long for the server, kept in {}, and sent once you raise ingest.max_line_bytes or "
-      "ingest.max_fields_per_event",
+      "{} {} over the server's limit on size or fields, kept in {}, and sent once you raise "
+      "ingest.max_line_bytes or ingest.max_fields_per_event",
       output::counted(long_lines_.count(), "line"), long_lines_.count() == 1 ? "is" : "are",
       long_lines_.pattern());
 }
