@@ -102,7 +102,9 @@ def check_saved_searches(db):
     # The saved search keeps its dialect, and the rest of the query its own.
     assert count(db, "| savedsearch either | where 'host'=\"host\"") == 1
     assert count(db, '[| savedsearch "by status" code=503]', dialect="splunk") == 1
-    assert "there is no saved search" in ask(db, "| savedsearch other")[1]["error"]["message"]
+    error = ask(db, "| savedsearch other")[1]["error"]
+    assert "there is no saved search 'other'; lynxdb saved lists them" in error["message"]
+    assert not error.get("suggestion")  # The CLI would print it as "did you mean".
     server = ["--server", "http://%s:%d" % db.address(), "--token", db.headers["Authorization"].split()[1],
               "-F", "ndjson"]
     for words in (["run", "either"], ["query", "--dialect", "splunk", "`errors` eventtype=web"]):

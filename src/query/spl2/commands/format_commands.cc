@@ -107,10 +107,10 @@ bool parse_savedsearch_command(Context& context, std::string_view, std::vector<C
   if (context.options.allows_undefined)
     return add_undefined_call(context, name->span, label, commands);
   if (!context.options.saved_search)
-    return context.fail(name->span, "saved searches are not available here", "use a macro");
+    return context.fail(name->span, "saved searches are not available here; use a macro");
   if (context.options.saved_search(name->text))
-    return context.fail(name->span, "savedsearch must be the first command", "remove the FROM");
-  return context.fail(name->span, "there is no " + label, "lynxdb saved lists them");
+    return context.fail(name->span, "savedsearch must be the first command; remove the FROM");
+  return context.fail(name->span, "there is no " + label + "; lynxdb saved lists them");
 }
 
 }  // namespace lynxdb::spl2
