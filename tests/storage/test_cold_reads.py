@@ -57,7 +57,8 @@ def queries_about(events):
     trace = first([event.fields.get("trace_id", "") for event in events], lambda text: len(text) == 32)
     uuid = first(tokens, lambda text: len(text) == 36)
     address = first(tokens, lambda text: text.count(".") == 3 and len(text) == 15 and ":" not in text)
-    number = first(tokens, lambda text: text.isdigit() and len(text) == 12)
+    # A shorter number may be part of the events' epoch times. The date then decides which row groups are read.
+    number = first(tokens, lambda text: text.isdigit() and len(text) == 16)
     for search in equals("trace_id", trace), *map(contains, [trace, uuid, address, number, "segfaulted"]):
         yield f"search {search.text} | stats count", [[sum(map(search.matches, events))]], LOOKUP
     yield f'search "{trace}" OR trace_id={trace} | stats count', [[1]], LOOKUP
