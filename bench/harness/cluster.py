@@ -2,6 +2,7 @@
 
 import json
 import math
+import shutil
 import subprocess
 import time
 from collections.abc import Iterator, Mapping, Sequence
@@ -36,6 +37,15 @@ def await_settled(nodes: list[Server]) -> None:
         if time.monotonic() > deadline:
             raise TimeoutError(f"the cluster did not become healthy: {cluster_status(nodes[0])}")
         time.sleep(0.2)
+
+
+def restart_cold(nodes: list[Server]) -> None:
+    for node in nodes:
+        node.kill()
+    for node in nodes:
+        shutil.rmtree(node.directory / "cache")
+        node.start()
+    await_settled(nodes)
 
 
 def await_balanced(node: Server) -> None:

@@ -2,7 +2,9 @@
 
 import re
 import subprocess
+import time
 from collections import defaultdict
+from collections.abc import Callable
 from contextlib import closing, suppress
 from http.client import HTTPConnection, HTTPException
 from pathlib import Path
@@ -13,6 +15,10 @@ from .server import Server
 COUNTERS = ["s3_sent_bytes_total", "s3_received_bytes_total", "flushes_total", "compactions_total",
             "compaction_failures_total"]
 BLOCK_CACHE = 'cache_bytes{tier="memory"}'
+BACKLOG_SEGMENTS = "compaction_backlog_segments"
+SAMPLE_SECONDS = 2
+# Longer than storage.compaction_interval: new segments join the backlog only when merges are planned.
+QUIET_SECONDS = 35
 # IPv4 and TCP with timestamps.
 PACKET_HEADER_BYTES = 52
 
@@ -90,6 +96,16 @@ class Meter:
         sums = {name: sum(process.get(name, 0) for process in self._by_process.values())
                 for name in [*COUNTERS, "cpu_seconds", "disk_bytes"]}
         return {**sums, "network_bytes": self._traffic.bytes}
+
+    def after_merges(self, totals: Callable[[], dict[str, float]], deadline: float) -> dict[str, float]:
+        """Waits until no merge is due. Returns what `totals`, which must sample, gave after the last one."""
+        settled, settled_at = totals(), time.monotonic()
+        while time.monotonic() < min(deadline, settled_at + QUIET_SECONDS):
+            time.sleep(SAMPLE_SECONDS)
+            now = totals()
+            if self.largest(BACKLOG_SEGMENTS) or now["compactions_total"] > settled["compactions_total"]:
+                settled, settled_at = now, time.monotonic()
+        return settled
 
     def largest(self, gauge: str) -> float | None:
         """None if no node reports it."""

@@ -1,8 +1,10 @@
 """DuckDB and ClickHouse, as their makers publish them on npm, each with one table `logs` on disk."""
 
 import re
+import resource
 import shutil
 import subprocess
+from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -27,14 +29,21 @@ def library(name: str) -> Path:
     return next(directory.rglob(name))
 
 
+def cpu_of_children(work: Callable[[], None]) -> float:
+    before = sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
+    work()
+    return float(sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - before)
+
+
 class Peer:
     def __init__(self, kind: str, directory: Path) -> None:
         self.directory = directory
         program = built("sql_peer", [ROOT / "bench" / "peers" / "sql_peer.cc"], "-ldl")
         self._command = [str(program), kind, str(library(f"lib{kind}.so")), "--database", str(directory / "logs")]
+        self.environment: dict[str, str] | None = None
 
     def execute(self, *arguments: str) -> subprocess.CompletedProcess[str]:
-        done = subprocess.run([*self._command, *arguments], capture_output=True, text=True)
+        done = subprocess.run([*self._command, *arguments], capture_output=True, text=True, env=self.environment)
         if done.returncode != 0:
             raise RuntimeError(f"{arguments[-1][:300]}: {done.stderr[:1000]}")
         return done
@@ -44,7 +53,10 @@ class Peer:
         self.directory.mkdir(parents=True)
 
     def run(self, sql: str, times: int) -> Runs:
-        done = self.execute("--time", str(times), sql)
+        return self.timed(sql, times)
+
+    def timed(self, sql: str, times: int, *flags: str) -> Runs:
+        done = self.execute(*flags, "--time", str(times), sql)
         figures = [line.split() for line in done.stderr.splitlines()]
         return Runs([line.split("\t") for line in done.stdout.splitlines()],
                     [float(wall) for wall, _ in figures], [float(cpu) for _, cpu in figures])

@@ -86,7 +86,8 @@ def running_s3(directory: Path) -> Iterator[Bucket]:
     weed = find_weed()
     ports = dict(zip(PORT_FLAGS, distinct_free_ports(len(PORT_FLAGS))))
     bucket = Bucket(f"http://127.0.0.1:{ports['-s3.port']}", "lynxdb",
-                    {"AWS_ACCESS_KEY_ID": "bench", "AWS_SECRET_ACCESS_KEY": "bench-secret"})
+                    {"AWS_ACCESS_KEY_ID": "bench", "AWS_SECRET_ACCESS_KEY": "bench-secret",
+                     "AWS_EC2_METADATA_DISABLED": "true"})
     directory.mkdir()
     with (directory / "log").open("wb") as log:
         service = subprocess.Popen(

@@ -14,6 +14,11 @@ def header(*names: str) -> str:
     return f"{row(*names)}\n{'|---' * len(names)}|"
 
 
+def ratio(ours: float, theirs: float) -> str:
+    """Bold where LynxDB loses."""
+    return ("**{:.2f}**" if ours > theirs else "{:.2f}").format(ours / theirs)
+
+
 def print_row(*cells: object) -> None:
     print(row(*cells), flush=True)
 

@@ -1,8 +1,8 @@
-// sql_peer duckdb|chdb LIBRARY [--database PATH] [--time N] SQL
+// sql_peer duckdb|chdb LIBRARY [--database PATH] [--before SQL] [--time N] SQL
 //
 // Runs one statement, in memory or over a database on disk, and prints its rows, tab-separated.
 // With --time it runs it N + 1 times first, and prints the wall and CPU milliseconds of each run to
-// standard error.
+// standard error. chDB runs the statement of --before first, untimed.
 // The peers come as shared libraries from npm; only the few functions of their C interfaces that
 // are needed are declared here and looked up when it runs.
 #include <dlfcn.h>
@@ -97,44 +97,47 @@ void run_duckdb(const char* path, const char* sql, int times) {
   run_timed(run, times);
 }
 
-void run_chdb(const char* path, const char* sql, int times) {
+void run_chdb(const char* path, const char* before, const char* sql, int times) {
   std::string name = "clickhouse";
   std::string place = path == nullptr ? "" : std::string("--path=") + path;
   char* arguments[] = {name.data(), place.data()};
   void** connection =
       symbol<void**(int, char**)>("chdb_connect")(path == nullptr ? 1 : 2, arguments);
   if (connection == nullptr) fail("cannot connect");
-  const auto run = [&](bool print) {
+  const auto run = [&](const char* text, bool print) {
     void* result = symbol<void*(void*, const char*, std::size_t, const char*, std::size_t)>(
-        "chdb_query_n")(*connection, sql, std::strlen(sql), "TSV", 3);
+        "chdb_query_n")(*connection, text, std::strlen(text), "TSV", 3);
     if (const char* error = symbol<const char*(void*)>("chdb_result_error")(result)) fail(error);
     if (print)
       std::fwrite(symbol<char*(void*)>("chdb_result_buffer")(result), 1,
                   symbol<std::size_t(void*)>("chdb_result_length")(result), stdout);
     symbol<void(void*)>("chdb_destroy_query_result")(result);
   };
-  run_timed(run, times);
+  if (before != nullptr) run(before, false);
+  run_timed([&](bool print) { run(sql, print); }, times);
 }
 
 }  // namespace
 
 int main(int argc, char** argv) {
   const char* path = nullptr;
+  const char* before = nullptr;
   int times = 0;
   int next = 3;
   for (; next + 2 < argc; next += 2) {
     const std::string flag = argv[next];
     if (flag == "--database") path = argv[next + 1];
+    if (flag == "--before") before = argv[next + 1];
     if (flag == "--time") times = std::atoi(argv[next + 1]);
   }
   if (next + 1 != argc)
-    fail("usage: sql_peer duckdb|chdb LIBRARY [--database PATH] [--time N] SQL");
+    fail("usage: sql_peer duckdb|chdb LIBRARY [--database PATH] [--before SQL] [--time N] SQL");
   library = dlopen(argv[2], RTLD_NOW | RTLD_LOCAL);
   if (library == nullptr) fail(dlerror());
   if (std::strcmp(argv[1], "duckdb") == 0)
     run_duckdb(path, argv[next], times);
   else
-    run_chdb(path, argv[next], times);
+    run_chdb(path, before, argv[next], times);
   std::fflush(stdout);
   std::_Exit(0);  // Shutting the peers down is not what is measured.
 }

@@ -3,6 +3,7 @@ add_test(NAME check_layers COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/check_layers_tes
 if(NOT LYNXDB_SANITIZE AND NOT LYNXDB_FUZZ)
   add_test(NAME bench_types COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/bench_types_test.sh" "${CMAKE_SOURCE_DIR}/bench")
   set_tests_properties(bench_types PROPERTIES SKIP_RETURN_CODE 77)
+  add_test(NAME bench_day COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/bench_day_test.py")
   add_test(NAME bench_real_logs COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/bench_real_logs_test.py")
   add_test(NAME bench_report COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/bench_report_test.py")
   add_test(NAME ci_checks COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/ci_checks_test.py")
