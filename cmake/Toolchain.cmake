@@ -20,7 +20,7 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_GRE
     -Wno-free-nonheap-object -Wno-dangling-reference -Wno-dangling-pointer
     # GCC mistakes the source files of a unity build for headers.
     -Wno-subobject-linkage
-    # GCC collects its garbage only above 1 GB. A unit needs about that much anyway, and compiles a tenth faster.
+    # GCC collects its garbage only above 1 GB, which saves time for a little more memory.
     --param=ggc-min-heapsize=1048576)
 elseif(CMAKE_CXX_COMPILER_ID STREQUAL Clang AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 22)
   execute_process(COMMAND g++ -print-libgcc-file-name OUTPUT_VARIABLE libgcc COMMAND_ERROR_IS_FATAL ANY)
