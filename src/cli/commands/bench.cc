@@ -5,7 +5,6 @@
 #include <array>
 #include <chrono>
 #include <cstdlib>
-#include <memory>
 #include <optional>
 #include <random>
 #include <variant>
@@ -46,6 +45,29 @@ void declare_bench_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--max-memory", "SIZE", arguments.max_memory,
               "memory limit before spilling to disk (default 1gb)");
 }
+
+// A file that disappears with the object.
+class TemporaryFile {
+ public:
+  static Result<std::unique_ptr<TemporaryFile>> create(const std::string& directory) {
+    std::string path = directory + "/lynxdb-bench-XXXXXX";
+    const int descriptor = ::mkstemp(path.data());
+    if (descriptor < 0) return Error{ErrorCode::kIo, "cannot write to " + directory};
+    return std::unique_ptr<TemporaryFile>(new TemporaryFile(std::move(path), descriptor));
+  }
+  ~TemporaryFile() {
+    ::close(descriptor_);
+    ::unlink(path_.c_str());
+  }
+  const std::string& path() const { return path_; }
+  int descriptor() const { return descriptor_; }
+
+ private:
+  TemporaryFile(std::string path, int descriptor)
+      : path_(std::move(path)), descriptor_(descriptor) {}
+  std::string path_;
+  int descriptor_;
+};
 
 // The same events every time: runs can be compared.
 Result<> write_events(std::uint64_t events, output::ByteSink& sink) {
@@ -96,17 +118,13 @@ Result<Measured> measure(std::string_view text, const std::string& path,
 
 Result<std::vector<std::string>> measure_all(std::uint64_t events,
                                              const query::QueryOptions& options) {
-  std::string path = options.spill_directory + "/lynxdb-bench-XXXXXX";
-  const int descriptor = ::mkstemp(path.data());
-  if (descriptor < 0) return Error{ErrorCode::kIo, "cannot write to " + options.spill_directory};
-  const std::shared_ptr<void> removal(nullptr, [&](void*) {
-    ::close(descriptor);
-    ::unlink(path.c_str());
-  });
-  TRY(write_events(events, *output::descriptor_sink(descriptor, path)));
+  const std::unique_ptr<TemporaryFile> file = TRY(TemporaryFile::create(options.spill_directory));
+  const std::unique_ptr<output::ByteSink> sink =
+      output::descriptor_sink(file->descriptor(), file->path());
+  TRY(write_events(events, *sink));
   std::vector<std::string> rows;
   for (const StandardQuery& query : kQueries) {
-    const Measured measured = TRY(measure(query.text, path, options));
+    const Measured measured = TRY(measure(query.text, file->path(), options));
     const double seconds = std::chrono::duration<double>(measured.time).count();
     event::JsonObject out;
     out.member("name", query.name).member("query", query.text).member("results", measured.rows);

@@ -139,8 +139,10 @@ client::Request BatchSender::request_for(const LineBatch& batch, std::string& en
   request.headers.emplace_back("X-LynxDB-Batch-Id", !batch.id.empty() ? batch.id
                                                     : batch_id_       ? batch_id_(batch)
                                                                       : new_batch_id());
-  if (options_.returns_oversized) request.headers.emplace_back("X-LynxDB-Return-Oversized", "true");
-  request.response_bytes_max += 6 * batch.body.size();  // JSON may escape each of those bytes.
+  if (options_.returns_oversized) {
+    request.headers.emplace_back("X-LynxDB-Return-Oversized", "true");
+    request.response_bytes_max += 6 * batch.body.size();  // JSON may escape each of those bytes.
+  }
   if (compress_) request.headers.emplace_back("Content-Encoding", "gzip");
   request.body = compress_ || is_bundle ? std::string_view(encoded) : std::string_view(batch.body);
   return request;

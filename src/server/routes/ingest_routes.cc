@@ -89,12 +89,12 @@ bool is_from_shipper(const Request& request) {
          agent.starts_with("Logstash") || agent.starts_with("Manticore");
 }
 
-// A response that returns events may repeat the whole body, with six bytes for a control character.
+// A response that returns events may repeat the whole body, escaped as JSON.
 std::optional<ApiError> reserve_response(Exchange& exchange, std::string_view body,
                                          std::size_t body_bytes_max) {
-  const auto is_control = [](unsigned char c) { return c < ' ' && c != '\n'; };
-  const std::size_t bytes =
-      body.size() + (5 * static_cast<std::size_t>(std::ranges::count_if(body, is_control)));
+  std::size_t bytes = 0;
+  for (const char c : body)
+    bytes += c == '"' || c == '\\' || c == '\n' ? 2 : static_cast<unsigned char>(c) < ' ' ? 6 : 1;
   if (bytes > 2 * body_bytes_max)
     return ApiError{413, "PAYLOAD_TOO_LARGE", "the body has too many control characters to return",
                     "send less at a time, or raise ingest.max_body_size"};
