@@ -53,10 +53,9 @@ lynxdb_link_behind(PkgConfig::EDIT tinfo bsd md)
 lynxdb_build_archive(fmt::fmt fmtlib format.cc os.cc)
 lynxdb_build_archive(simdjson::simdjson simdjson simdjson.cpp)
 
-# A program that loads libstdc++ needs the compiler's, and the system's may be older.
-if(NOT TARGET lynxdb_fmtlib OR NOT TARGET lynxdb_simdjson)
-  execute_process(COMMAND "${LYNXDB_GCC}" -print-file-name=libstdc++.so OUTPUT_VARIABLE standard_library
-    OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
-  file(REAL_PATH "${standard_library}" standard_library)
-  cmake_path(GET standard_library PARENT_PATH CMAKE_BUILD_RPATH)
-endif()
+# Tests need the compiler's libgcc_s, and a program that loads libstdc++ needs the compiler's too. The
+# system's may be older.
+execute_process(COMMAND "${LYNXDB_GCC}" -print-file-name=libstdc++.so OUTPUT_VARIABLE standard_library
+  OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
+file(REAL_PATH "${standard_library}" standard_library)
+cmake_path(GET standard_library PARENT_PATH CMAKE_BUILD_RPATH)

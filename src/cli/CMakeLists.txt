@@ -85,6 +85,10 @@ set_target_properties(lynxdb PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY
 if(LYNXDB_STATIC_LIBS)
   target_sources(lynxdb PRIVATE arc4random.cc)
 endif()
+# The portable program must not look for libraries in the folders of the machine that built it.
+if(TARGET lynxdb_fmtlib AND TARGET lynxdb_simdjson)
+  set_target_properties(lynxdb PROPERTIES SKIP_BUILD_RPATH ON)
+endif()
 # Its allocator takes the place of malloc: 2.7 times glibc's speed on churn, and what one thread frees
 # for another goes back to the system (docs/decisions/008-allocator.md). Sanitizers need their own.
 find_library(LYNXDB_JEMALLOC jemalloc)
