@@ -7,6 +7,7 @@ import json
 import lzma
 import os
 import random
+import re
 import subprocess
 import threading
 import time
@@ -174,6 +175,19 @@ def test_lines_that_are_still_rejected_do_not_delay_the_others(client, server):
     assert time.monotonic() - began < 20
     assert code == 1 and "lines are over the server's limit on size or fields" in said, said
     assert "not read" not in said and "too long" not in said, said
+
+
+@pytest.mark.deployment(settings={"retention": 0})
+def test_a_follower_pauses_after_16_mb_of_lines_that_are_still_rejected(client, server):
+    def rejected():
+        return int(re.search(rb"(?m)^lynxdb_ingest_errors_total (\d+)", server.request("GET", "/metrics")[1])[1])
+
+    client.write({"a.log": (b"x" * (2 << 20) + b"\n") * 17 + b"short\n"}, "logs")
+    follow_until(client, server, "a later file", lambda: goes_on_after(1, client, server))
+    before, began = rejected(), time.monotonic()
+    code, said = follow_until(client, server, "a try of each line", lambda: rejected() >= before + 17)
+    assert time.monotonic() - began >= 1 + 2, "three rounds have two pauses"
+    assert code == 1 and "17 lines are over the server's limit" in said, said
 
 
 @pytest.mark.deployment(settings={"retention": 0})

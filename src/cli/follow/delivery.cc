@@ -143,6 +143,7 @@ std::optional<FollowDelivery::Failure> FollowDelivery::keep_long_line(const foll
 
 void FollowDelivery::resend_long_lines() {
   using namespace std::chrono_literals;
+  constexpr std::size_t kRefusedBytesMax = std::size_t{16} << 20U;  // In one round.
   const auto began = std::chrono::steady_clock::now();
   if (long_lines_.count() == 0 || began < next_resend_) return;
   if (untried_ == 0) untried_ = long_lines_.count();
@@ -154,10 +155,17 @@ void FollowDelivery::resend_long_lines() {
     is_still_too_long_ = false;
     const std::optional<Failure> failure = line ? attempt(*line) : std::nullopt;
     is_resending_ = false;
-    if (line && !failure && !is_still_too_long_) long_lines_.remove(line->id);
+    if (line && !failure && !is_still_too_long_) {
+      long_lines_.remove(line->id);
+      resend_pause_ = 0s;
+    } else if (line) {
+      refused_bytes_ += line->text.size();
+    }
     // A server that is down or busy would fail the other lines too.
-    if (failure && (failure->status == 0 || failure->status >= 429)) untried_ = 1;
+    const bool is_unavailable = failure && (failure->status == 0 || failure->status >= 429);
+    if (is_unavailable || refused_bytes_ >= kRefusedBytesMax) untried_ = 1;
   }
+  refused_bytes_ = 0;
   resend_pause_ = long_lines_.count() == 0 ? 0s : std::clamp(2 * resend_pause_, 1s, 300s);
   next_resend_ = std::chrono::steady_clock::now() + resend_pause_;
 }

@@ -37,7 +37,7 @@ class FollowDelivery {
   std::optional<Failure> attempt(const follow::Batch& batch);
   // Call it before the first attempt. `directory` must be locked.
   void keep_long_lines_in(std::string directory) { long_lines_ = LongLines(std::move(directory)); }
-  // Call it often. It tries all of those lines in a round, and pauses only between rounds.
+  // Call it often. It tries those lines in rounds, and pauses only between rounds.
   void resend_long_lines();
   // How many wait and what to do about it, or nothing.
   std::string long_lines_text() const;
@@ -59,7 +59,8 @@ class FollowDelivery {
   LongLines long_lines_;
   bool is_resending_ = false;
   bool is_still_too_long_ = false;
-  std::size_t untried_ = 0;  // In this round.
+  std::size_t untried_ = 0;        // In this round.
+  std::size_t refused_bytes_ = 0;  // Likewise.
   std::chrono::seconds resend_pause_{0};
   std::chrono::steady_clock::time_point next_resend_{};
   std::uint64_t accepted_ = 0;
