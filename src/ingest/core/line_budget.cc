@@ -40,4 +40,22 @@ std::optional<Refusal> reserve_for_lines(std::string_view body, const IngestLimi
                            "retry later, or send smaller batches"}};
 }
 
+std::optional<Refusal> reserve_for_returning(std::string_view body, const IngestLimits& limits,
+                                             const ReserveMemory& reserve) {
+  constexpr std::size_t kCopies = 3;
+  std::size_t bytes = 0;
+  for (const char c : body)
+    bytes += c == '"' || c == '\\' || c == '\n' ? 2 : static_cast<unsigned char>(c) < ' ' ? 6 : 1;
+  if (bytes > 2 * limits.body_bytes_max)
+    return Refusal{.reason = Reason::kTooLarge,
+                   .error = {ErrorCode::kInvalidArgument,
+                             "the events would be too large to return; nothing was stored",
+                             "send smaller batches, or raise ingest.max_body_size"}};
+  if (!reserve || reserve(kCopies * bytes)) return std::nullopt;
+  return Refusal{.reason = Reason::kBusy,
+                 .error = {ErrorCode::kOverloaded,
+                           "the memory for request bodies has no room for the response",
+                           "retry later, or send smaller batches"}};
+}
+
 }  // namespace lynxdb::ingest

@@ -19,5 +19,8 @@ using ReserveMemory = std::function<bool(std::size_t bytes)>;
 // kBusy if `reserve`, which may be empty, has no room for them now.
 std::optional<Refusal> reserve_for_lines(std::string_view body, const IngestLimits& limits,
                                          const ReserveMemory& reserve);
+// The same for a response that may repeat all of `body`, escaped as JSON.
+std::optional<Refusal> reserve_for_returning(std::string_view body, const IngestLimits& limits,
+                                             const ReserveMemory& reserve);
 
 }  // namespace lynxdb::ingest

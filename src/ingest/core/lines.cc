@@ -202,6 +202,9 @@ void store_lines(Ingester& ingester, Lines lines, LinesDone done) {
   if (!reading.has_value()) return done({.refusal = ingester.refusal(reading.error())});
   if (auto refusal = reserve_for_lines(lines.body.view(), ingester.limits(), lines.reserve))
     return done({.refusal = std::move(refusal)});
+  if (lines.returns_oversized)
+    if (auto refusal = reserve_for_returning(lines.body.view(), ingester.limits(), lines.reserve))
+      return done({.refusal = std::move(refusal)});
   std::make_shared<LineStore>(ingester, std::move(lines.body), std::move(*reading), std::move(done))
       ->append_next();
 }

@@ -70,6 +70,28 @@ TEST_F(LinesTest, AreRefusedOneByOneForEver) {
   EXPECT_EQ(ingester_.counters().failed_events, 3U);
 }
 
+TEST_F(LinesTest, ThatMayBeReturnedAreChargedAsConverted) {
+  const std::string name(100, 'n');
+  std::string table = name + ",b\n";
+  for (int row = 0; row < 50; ++row) table += "1,2\n";
+  std::size_t asked = 0;
+  LinesOutcome outcome;
+  store_lines(ingester_,
+              {.body = make_body(table),
+               .hints = {.format = "csv"},
+               .reserve =
+                   [&](std::size_t bytes) {
+                     asked = bytes;
+                     return bytes < 50 * name.size();
+                   },
+               .returns_oversized = true},
+              [&](const LinesOutcome& done) { outcome = done; });
+  ASSERT_TRUE(outcome.refusal.has_value());
+  EXPECT_EQ(outcome.refusal->reason, Reason::kBusy);
+  EXPECT_GE(asked, 3 * 50 * name.size());
+  EXPECT_THAT(sink_.values("b"), ::testing::IsEmpty());
+}
+
 TEST_F(LinesTest, ThatContinueARefusedLineHaveItsTime) {
   const std::string tail = std::string(2000, 'x') + "\n";
   const std::string trace = "java.lang.IllegalStateException: no\n\tat a.B.run(B.java:1)\n";

@@ -1,6 +1,5 @@
 // POST /ingest, /ingest/raw, /ingest/firehose.
 #include <algorithm>
-#include <optional>
 #include <variant>
 
 #include "data/event/json_writer.h"
@@ -89,50 +88,33 @@ bool is_from_shipper(const Request& request) {
          agent.starts_with("Logstash") || agent.starts_with("Manticore");
 }
 
-// A response that returns events may repeat the whole body, escaped as JSON.
-std::optional<ApiError> reserve_response(Exchange& exchange, std::string_view body,
-                                         std::size_t body_bytes_max) {
-  std::size_t bytes = 0;
-  for (const char c : body)
-    bytes += c == '"' || c == '\\' || c == '\n' ? 2 : static_cast<unsigned char>(c) < ' ' ? 6 : 1;
-  if (bytes > 2 * body_bytes_max)
-    return ApiError{413, "PAYLOAD_TOO_LARGE", "the body has too many control characters to return",
-                    "send less at a time, or raise ingest.max_body_size"};
-  if (exchange.body_memory().add(3 * bytes)) return std::nullopt;
-  return ApiError{429, "BACKPRESSURE", "the memory for request bodies is full", "retry later"};
-}
-
 void store(ingest::Ingester& ingester, const ExchangePtr& exchange, bool lines_only) {
   const Request& request = exchange->request();
   auto body = unpacked(*exchange, ingester.limits().body_bytes_max, ingester.counters());
   if (const auto* refusal = std::get_if<ApiError>(&body))
     return exchange->respond(error_response(*refusal));
-  const std::string_view text = std::get<ingest::Body>(body).view();
-  if (!lines_only && protocols::firehose::looks_like_request(text))
+  if (!lines_only && protocols::firehose::looks_like_request(std::get<ingest::Body>(body).view()))
     return exchange->respond(validation_error(
         "the body is a Firehose delivery, but the header X-Amz-Firehose-Request-Id is missing",
         "send it to " + std::string(kFirehosePath) + ", which decodes its Base64 records"));
-  const bool returns_oversized = !request.headers.get("X-LynxDB-Return-Oversized").empty();
-  if (returns_oversized)
-    if (const auto refusal = reserve_response(*exchange, text, ingester.limits().body_bytes_max))
-      return exchange->respond(error_response(*refusal));
   ingest::Origin origin = origin_of(request);
   if (is_from_shipper(request)) origin.shipped_line = event::ShippedLine::kLogOrMessage;
   ingest::LinesDone done = [exchange](const LinesOutcome& outcome) {
     exchange->respond(response_to(exchange->request(), outcome));
   };
   ingest::observe(origin.observer, done);
-  ingest::store_lines(ingester,
-                      {.body = std::get<ingest::Body>(std::move(body)),
-                       .hints = {.type = body_type(request.headers.get("Content-Type")),
-                                 .format = format_of(request),
-                                 .lines_only = lines_only,
-                                 .is_part = !request.headers.get("X-LynxDB-Part").empty(),
-                                 .charset = charset_of(request)},
-                       .origin = std::move(origin),
-                       .reserve = memory_of(*exchange),
-                       .returns_oversized = returns_oversized},
-                      std::move(done));
+  ingest::store_lines(
+      ingester,
+      {.body = std::get<ingest::Body>(std::move(body)),
+       .hints = {.type = body_type(request.headers.get("Content-Type")),
+                 .format = format_of(request),
+                 .lines_only = lines_only,
+                 .is_part = !request.headers.get("X-LynxDB-Part").empty(),
+                 .charset = charset_of(request)},
+       .origin = std::move(origin),
+       .reserve = memory_of(*exchange),
+       .returns_oversized = !request.headers.get("X-LynxDB-Return-Oversized").empty()},
+      std::move(done));
 }
 
 }  // namespace

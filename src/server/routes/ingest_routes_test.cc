@@ -128,7 +128,7 @@ TEST_F(IngestTest, RefusesABodyThatWouldGrowTooMuchInTheResponse) {
   const std::string asks = "X-LynxDB-Return-Oversized: true\r\n";
   const RawResponse refused = ingest("short\n" + std::string(40'000, '\1') + "\n", asks);
   EXPECT_EQ(refused.status, 413);
-  EXPECT_THAT(refused.body, HasSubstr("too many control characters"));
+  EXPECT_THAT(refused.body, HasSubstr("too large to return"));
   EXPECT_EQ(store_.events(), 0U);
   EXPECT_EQ(ingest("short\n" + std::string(90'000, 'x') + "\n", asks).status, 207);
 }
