@@ -18,6 +18,14 @@ std::atomic<int>& posts_of(absl::base_internal::ThreadIdentity* thread) {
   return *reinterpret_cast<std::atomic<int>*>(thread->waiter_state.data);
 }
 
+// absl::Now() follows a jump of the clock seconds late, and the caller may have read either clock.
+// It read the one that is nearer to its deadline. The other would make it spin or hang.
+absl::Duration time_until(absl::Time deadline) {
+  return std::ranges::min(deadline - absl::Now(),
+                          deadline - absl::FromChrono(std::chrono::system_clock::now()), {},
+                          &absl::AbsDuration);
+}
+
 }  // namespace
 
 extern "C" void ABSL_INTERNAL_C_SYMBOL(AbslInternalPerThreadSemPost)(
@@ -29,12 +37,9 @@ extern "C" bool ABSL_INTERNAL_C_SYMBOL(AbslInternalPerThreadSemWait)(
     absl::synchronization_internal::KernelTimeout t) {
   std::atomic<int>& posts =
       posts_of(absl::synchronization_internal::GetOrCreateCurrentThreadIdentity());
-  // absl::Now() follows a jump of the clock late, and the caller may have read either.
-  const absl::Duration limit =
-      t.has_timeout()
-          ? absl::TimeFromTimespec(t.MakeAbsTimespec()) -
-                std::max(absl::Now(), absl::FromChrono(std::chrono::system_clock::now()))
-          : absl::InfiniteDuration();
+  const absl::Duration limit = t.has_timeout()
+                                   ? time_until(absl::TimeFromTimespec(t.MakeAbsTimespec()))
+                                   : absl::InfiniteDuration();
   const auto began = std::chrono::steady_clock::now();  // Read last, so a stall cannot shorten it.
   while (posts == 0) {
     const absl::Duration left = limit - absl::FromChrono(std::chrono::steady_clock::now() - began);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <sys/mman.h>
 #include <sys/syscall.h>
+#include <sys/time.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -22,5 +23,12 @@ __attribute__((constructor)) static void map_shift(void) {
 int clock_gettime(clockid_t clock, struct timespec* time) {
   const int result = (int)syscall(SYS_clock_gettime, clock, time);
   if (result == 0 && clock == CLOCK_REALTIME) time->tv_sec += *shift_s;
+  return result;
+}
+
+// Abseil reads this one to turn a timeout into a deadline.
+int gettimeofday(struct timeval* time, void* zone) {
+  const int result = (int)syscall(SYS_gettimeofday, time, zone);
+  if (result == 0) time->tv_sec += *shift_s;
   return result;
 }

@@ -57,3 +57,19 @@ def test_nodes_stop_with_a_clock_that_is_a_month_ahead_of_the_kernel(binary, ent
     node.signal(signal.SIGTERM)
     assert node.process.wait(120) == 0
     node.process = None
+
+
+def test_a_node_does_not_spin_after_its_clock_is_set_back(binary, enter):
+    db = Deployment(binary, 3, {"cluster.partition_count": 3})
+    give_clocks(db, db.nodes)
+    enter(db)
+    node = db.nodes[0]
+
+    def cpu_after(ahead_s):
+        before = stat_of(node.process.pid)["cpu"]
+        set_clock(node, ahead_s)
+        time.sleep(2.3)  # Abseil follows a jump within two seconds.
+        return stat_of(node.process.pid)["cpu"] - before
+
+    forward, back = map(sum, zip(*[(cpu_after(30 * 86400), cpu_after(0)) for _ in range(3)]))
+    assert back < 2 * forward + 0.5
