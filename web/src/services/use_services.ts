@@ -129,8 +129,12 @@ export function useServices(source: Source) {
     }, pauseMs);
     return () => clearInterval(timer);
   }, [refreshEvery.value]);
+  // Any of the queries may be the first to find a mistake in the filter.
+  const isRefused =
+    services.isBehind.value &&
+    [earlier, patterns].some(({ busy, error }) => !busy.value && error.value?.status === 400);
   return {
-    all: services.error.value ? [] : all.current,
+    all: services.error.value || isRefused ? [] : all.current,
     services,
     earlier,
     patterns,
