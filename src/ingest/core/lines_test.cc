@@ -71,18 +71,17 @@ TEST_F(LinesTest, AreRefusedOneByOneForEver) {
 }
 
 TEST_F(LinesTest, ThatMayBeReturnedAreChargedAsConverted) {
-  const std::string name(100, 'n');
-  std::string table = name + ",b\n";
-  for (int row = 0; row < 50; ++row) table += "1,2\n";
+  const std::string name = "milliseconds_until_the_first_byte";
+  std::string table = name + ",b,c\n";
+  for (int row = 0; row < 50; ++row) table += "1,2,3\n";
   std::size_t asked = 0;
   LinesOutcome outcome;
   store_lines(ingester_,
               {.body = make_body(table),
-               .hints = {.format = "csv"},
                .reserve =
                    [&](std::size_t bytes) {
                      asked = bytes;
-                     return bytes < 50 * name.size();
+                     return bytes < 3 * 50 * name.size();
                    },
                .returns_oversized = true},
               [&](const LinesOutcome& done) { outcome = done; });
