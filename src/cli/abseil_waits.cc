@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <atomic>
 #include <chrono>
+#include <utility>
 
 namespace {
 
@@ -19,11 +20,14 @@ std::atomic<int>& posts_of(absl::base_internal::ThreadIdentity* thread) {
 }
 
 // absl::Now() follows a jump of the clock seconds late, and the caller may have read either clock.
-// It read the one that is nearer to its deadline. The other would make it spin or hang.
+// It most likely read the one that is nearer to its deadline. The other would make it spin or hang.
 absl::Duration time_until(absl::Time deadline) {
-  return std::ranges::min(deadline - absl::Now(),
-                          deadline - absl::FromChrono(std::chrono::system_clock::now()), {},
-                          &absl::AbsDuration);
+  absl::Duration nearer = deadline - absl::Now();
+  absl::Duration other = deadline - absl::FromChrono(std::chrono::system_clock::now());
+  if (absl::AbsDuration(other) < absl::AbsDuration(nearer)) std::swap(nearer, other);
+  if (nearer > absl::ZeroDuration()) return nearer;
+  // After a small jump the guess can be wrong. A short sleep then keeps the caller from spinning.
+  return std::clamp(other, absl::ZeroDuration(), absl::Milliseconds(10));
 }
 
 }  // namespace

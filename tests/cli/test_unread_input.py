@@ -185,7 +185,7 @@ def test_a_follower_pauses_after_16_mb_of_lines_that_are_still_rejected(client, 
     client.write({"a.log": (b"x" * (2 << 20) + b"\n") * 17 + b"short\n"}, "logs")
     follow_until(client, server, "a later file", lambda: goes_on_after(1, client, server))
     before, began = rejected(), time.monotonic()
-    code, said = follow_until(client, server, "a try of each line", lambda: rejected() >= before + 17)
+    code, said = follow_until(client, server, "a third round", lambda: rejected() >= before + 18)
     assert time.monotonic() - began >= 1 + 2, "three rounds have two pauses"
     assert code == 1 and "17 lines are over the server's limit" in said, said
 
